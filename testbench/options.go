@@ -352,8 +352,7 @@ func (o *Options) runSettings() setting.List {
 		{
 			Name:  "lenient",
 			Field: &o.Lenient,
-			Help: "give Maelstrom's verdict: do not fail a run for panics, data races, writes to shared memory " +
-				"or violations that Maelstrom overlooks; with {strict}, only allow panics",
+			Help:  "allow most of what Maelstrom overlooks (docs/verdicts.md)",
 		},
 		{
 			Name:  "actor",

@@ -57,6 +57,7 @@ func (o *Outcome) Note(p checker.Problem) {
 		return
 	}
 
+	r.Allowed = append(r.Allowed, p)
 	if p.Node != "" {
 		p.Kind += " on " + p.Node
 	}
@@ -133,6 +134,7 @@ func Check(options Options, run Run, meta report.Meta) Outcome {
 
 	if out.Err == nil {
 		out.Results.Failures = run.Failures(&options)
+		out.Results.Allowed = run.allowed(&options)
 		if out.Results.Workload.Verdict() == checker.Invalid {
 			out.Results.Doubt = meta.ShortRecovery
 		}

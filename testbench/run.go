@@ -109,6 +109,9 @@ type Stored struct {
 	Unfinished  bool
 	SearchBytes int
 	SearchTime  time.Duration
+
+	// Findings is no option of the checker. It has the stored problems that fail a run only with [Options.Strict].
+	Findings []checker.Problem
 }
 
 // nodeOf returns a function that maps a client process to its node, or nil if that is unknown.
@@ -148,6 +151,14 @@ func (r *Run) beyond(o *Options) (all []checker.Problem) {
 			all = append(all, checker.Problem{Kind: p.Kind, Text: p.Kind + ": " + p.Text})
 		}
 	}
+	return append(all, r.findings()...)
+}
+
+// findings returns the problems that fail a run only with [Options.Strict].
+func (r *Run) findings() (all []checker.Problem) {
+	if r.Stored != nil {
+		all = slices.Clone(r.Stored.Findings)
+	}
 	if r.Runaway != "" {
 		all = append(all, checker.Problem{Kind: "runaway", Text: r.Runaway + "."})
 	}
@@ -182,6 +193,20 @@ func (r *Run) Failures(o *Options) []checker.Problem {
 		}
 	}
 	return all
+}
+
+// allowed returns the value of [checker.Results.Allowed] for a run with the given options. [Outcome.Note] adds the
+// violations of the rules for actors.
+func (r *Run) allowed(o *Options) []checker.Problem {
+	switch {
+	case o.Lenient && o.Strict:
+		return slices.Clone(r.Panics)
+	case o.Lenient:
+		return slices.Concat(r.Panics, r.Blocked, goroutines.Problem(r.Races), r.findings())
+	case o.Strict:
+		return nil
+	}
+	return r.findings()
 }
 
 // isFailure reports whether a violation of the rules for actors belongs to [checker.Results.Failures]. With

@@ -54,7 +54,7 @@ func (r *Checker) Check(rule Rule) testbench.Outcome {
 		counts = r.addMistakes(&run)
 	} else {
 		earlier = r.readEarlierCheck()
-		earlier.addMistakes(&run, r.Options.Strict)
+		earlier.addMistakes(&run, &r.Options)
 	}
 	r.orderExits(run.Problems)
 	run.Warnings = slices.Concat(r.loggedErrors(&run), run.Warnings)

@@ -40,25 +40,34 @@ func (r *Checker) readEarlierCheck() (c earlierCheck) {
 	return c
 }
 
-// addMistakes adds the problems that make the run invalid, and the reason why the test bench has stopped it.
-func (c *earlierCheck) addMistakes(run *testbench.Run, strict bool) {
-	run.Problems, _ = c.problems(strict)
-	for _, p := range slices.Concat(c.results.Failures, c.results.Problems) {
-		switch p.Kind {
-		case checker.Panic:
-			run.Panics = append(run.Panics, p)
-		case checker.DataRace:
-			run.Races = append(run.Races, strings.TrimSuffix(p.Text, "."))
+// addMistakes adds the stored evidence to a run that is checked with the options o, and the reason why the test bench
+// has stopped it.
+func (c *earlierCheck) addMistakes(run *testbench.Run, o *testbench.Options) {
+	problems, _ := c.problems(o.Strict)
+	// A write to shared memory that has failed a strict run is allowed if this check is more lenient than that run.
+	isRelaxed := o.Lenient && !o.Strict && (c.manifest.Strict || !c.manifest.Lenient)
+	for _, p := range problems {
+		if p.Kind == checker.SharedMemory && isRelaxed {
+			run.Violations = append(run.Violations, p)
+		} else {
+			run.Problems = append(run.Problems, p)
 		}
 	}
 
-	// Among the problems, these kinds remain problems.
-	for _, p := range c.results.Failures {
-		switch p.Kind {
-		case checker.BlockedHandler:
+	isOther := func(p checker.Problem) bool { return p.Kind != checker.DataRace }
+	strictRaces := slices.DeleteFunc(slices.Clone(c.results.Problems), isOther)
+	for _, p := range slices.Concat(c.results.Failures, c.results.Allowed, strictRaces) {
+		switch {
+		case p.Kind == checker.Panic:
+			run.Panics = append(run.Panics, p)
+		case p.Kind == checker.DataRace:
+			run.Races = append(run.Races, strings.TrimSuffix(p.Text, "."))
+		case isBlocked(p):
 			run.Blocked = append(run.Blocked, p)
-		case checker.SharedMemory:
+		case p.BreaksActorRule():
 			run.Violations = append(run.Violations, p)
+		default:
+			run.Stored.Findings = append(run.Stored.Findings, p)
 		}
 	}
 

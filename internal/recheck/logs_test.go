@@ -35,6 +35,7 @@ const (
 		"Previous read at 0x1 by goroutine 8:\n  main.g()\n      /src/main.go:9 +0x1\n==================\n"
 
 	panicReason   = "actor audit on n0 panicked at main.go:17 (full)"
+	noTextReason  = "actor audit on n0 panicked at main.go:17 ()"
 	restartReason = "actor audit on n0 restarted after a panic that is missing from the node's log"
 	blockedReason = "actor audit on n0 has not returned from its handler (chan receive at main.go:9)"
 	raceReason    = "a data race: main.go:3 (f) writes what main.go:9 (g) reads"
@@ -88,6 +89,7 @@ func TestEvidenceCountsWhereverItIsInALog(t *testing.T) {
 		"a printed panic":              {printedPanicLine, panicReason},
 		"a printed panic after text":   {"." + printedPanicLine + ".actor audit restarts (1 of 3)\n", panicReason},
 		"a panic in all of its forms":  {panicLine + printedPanicLine + restartMetrics, panicReason},
+		"a printed panic without text": {"actor audit panicked at /src/main.go:17: \n", noTextReason},
 		"a restart":                    {"." + restartMetrics, restartReason},
 		"a blocked handler after text": {"." + blockedLine, blockedReason},
 		"a race":                       {"." + raceReport, raceReason},
@@ -119,6 +121,78 @@ func TestEvidenceCountsWhereverItIsInALog(t *testing.T) {
 			}
 			if openRun(t, dir).IsOutdated(out.Results) {
 				t.Error("the new results are outdated")
+			}
+		})
+	}
+}
+
+func TestPanicCountsHoweverLongItsTextIs(t *testing.T) {
+	for _, line := range []string{panicLine, consolePanicLine, printedPanicLine} {
+		for _, part := range []string{"x", `\\`, `\"\u001b.`} {
+			log := strings.Replace(line, "full", strings.Repeat(part, 4<<20/len(part)), 1)
+			got := report.Reasons(openRun(t, storeRun(t, log)).Check(EddysVerdict).Results)
+			if !strings.HasPrefix(got, "actor audit on n0 panicked at main.go:17 (") {
+				t.Errorf("with many %s in %s the reason is %q", part, line, got)
+			}
+		}
+	}
+}
+
+func TestStoredRunGetsTheVerdictOfALiveRunWithTheSameFlags(t *testing.T) {
+	type flags struct{ strict, lenient bool }
+	allFlags := []flags{{}, {strict: true}, {lenient: true}, {strict: true, lenient: true}}
+	apply := func(f flags, o *testbench.Options) {
+		o.Strict = f.strict
+		o.StrictActors = f.strict
+		o.Lenient = f.lenient
+	}
+	one := func(kind string) []checker.Problem { return []checker.Problem{{Node: "n0", Kind: kind, Text: "Text."}} }
+
+	for name, run := range map[string]testbench.Run{
+		"a panic":           {Panics: one(checker.Panic)},
+		"a race":            {Races: []string{"a writes what b reads"}},
+		"a blocked handler": {Blocked: one(checker.BlockedHandler)},
+		"a shared write":    {Violations: one(checker.SharedMemory)},
+		"a blocking call":   {Violations: one("blocking call")},
+		"no reply":          {Unanswered: "a request got no reply"},
+		"no progress":       {Stall: testbench.Stall{Text: "no add succeeded"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			reasons := make(map[string]bool)
+			for _, first := range allFlags {
+				dir := storeRun(t, "")
+				r := openRun(t, dir)
+				run.History = r.readHistory().ops
+				live := func(f flags) testbench.Outcome {
+					o := r.Options
+					apply(f, &o)
+					return testbench.Check(o, run, report.Meta{Dir: dir})
+				}
+				saved := live(first)
+				if err := saved.Save(); err != nil {
+					t.Fatal(err)
+				}
+				if saved.ExitStatus() != 0 {
+					reasons[report.Reasons(saved.Results)] = true
+				}
+
+				for _, second := range allFlags {
+					again := openRun(t, dir)
+					apply(second, &again.Options)
+					got := again.Check(EddysVerdict).Results
+					want := live(second).Results
+					if report.Reasons(got) != report.Reasons(want) {
+						t.Errorf("stored with %+v and checked with %+v, the reason is %q, want %q",
+							first, second, report.Reasons(got), report.Reasons(want))
+					}
+					if len(got.StrictFindings) != len(want.StrictFindings) {
+						t.Errorf("stored with %+v and checked with %+v, the findings are %q, want %q",
+							first, second, got.StrictFindings, want.StrictFindings)
+					}
+				}
+			}
+			if len(reasons) != 1 {
+				t.Errorf("the reasons are %v, want the same with all flags", reasons)
 			}
 		})
 	}

@@ -94,6 +94,7 @@ func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults, ha
 		theirs.Latencies = ours.Latencies
 		theirs.Problems = ours.Problems
 		theirs.Failures = ours.Failures
+		theirs.Allowed = ours.Allowed
 		isOverlooked := ours.Valid != checker.Invalid && ours.Workload.Verdict() == checker.Invalid
 		if isOverlooked {
 			theirs.Workload = ours.Workload

@@ -3,6 +3,7 @@ package checker
 import (
 	"encoding/json"
 	"io"
+	"slices"
 	"time"
 
 	"eddy/workload/history"
@@ -10,7 +11,7 @@ import (
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
 // keys for plots. Eddy's own keys are omitted if empty: latencies, problems, later-problems, witnesses, overloads,
-// failures, shared-variable, unjudged, stricter-than-maelstrom, untested, without-pauses and cause.
+// failures, allowed, shared-variable, unjudged, stricter-than-maelstrom, untested, without-pauses and cause.
 type Results struct {
 	// Valid is the verdict without the failures that only Eddy counts. Use [Results.Verdict] to decide whether the run
 	// has passed.
@@ -26,6 +27,10 @@ type Results struct {
 	// Failures lists the nodes' panics, data races, blocked handlers and writes to shared memory. They fail the run, but
 	// do not change Valid.
 	Failures []Problem `json:"failures,omitempty"`
+
+	// Allowed lists the evidence beyond the history that has not failed the run, but would with other options. A later
+	// check of the stored run needs it.
+	Allowed []Problem `json:"allowed,omitempty"`
 
 	// SharedVariable is the position of a line that writes a variable which the simulated nodes share, such as
 	// "main.go:29". Such a run says nothing about separate nodes, so Valid is then Unknown.
@@ -90,6 +95,22 @@ func (r Results) Verdict() Verdict {
 		return Unknown
 	}
 	return r.Valid
+}
+
+// Regrouped returns the results with the data races and the writes to shared memory among the Failures. A strict check
+// lists them among the Problems, but they are described in the same words.
+func (r Results) Regrouped() Results {
+	problems := r.Problems
+	r.Problems = nil
+	r.Failures = slices.Clone(r.Failures)
+	for _, p := range problems {
+		if p.Kind == DataRace || p.Kind == SharedMemory {
+			r.Failures = append(r.Failures, p)
+		} else {
+			r.Problems = append(r.Problems, p)
+		}
+	}
+	return r
 }
 
 // Staleness returns how far the reads of a run were behind its acknowledged writes, or nil if that was not measured. A

@@ -25,6 +25,7 @@ import (
 // warnings, the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an
 // error only if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
+	r = r.Regrouped()
 	p := newPage(w)
 	storedBusy, warnings := caveat.CutBusy(meta.Warnings) // A stored run has only its warnings.
 	if busy := cmp.Or(meta.Busy, storedBusy); busy != "" {

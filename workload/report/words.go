@@ -49,6 +49,7 @@ func Reasons(r checker.Results) string {
 
 // reasonsOf lists everything that is wrong with a run that is not valid, the most serious first.
 func reasonsOf(r checker.Results) reasonList {
+	r = r.Regrouped()
 	var all reasonList
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	for _, p := range invariants {

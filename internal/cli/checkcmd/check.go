@@ -61,9 +61,7 @@ func Command(p *program.Program) *cobra.Command {
 	flags.StringSliceVar(&c.models, "consistency-models", nil, "transactions: `models` to check, comma-separated")
 	flags.BoolVar(&c.strict, "strict", false,
 		"also fail for findings, such as nodes that make no progress (docs/verdicts.md)")
-	flags.BoolVar(&c.lenient, "lenient", false,
-		"give Maelstrom's verdict: do not fail for panics, data races, writes to shared memory "+
-			"or violations that Maelstrom overlooks")
+	flags.BoolVar(&c.lenient, "lenient", false, "allow most of what Maelstrom overlooks (docs/verdicts.md)")
 	flags.IntVar(&c.searchMiB, "search-memory", 1024,
 		"lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
 	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
@@ -132,6 +130,7 @@ func (c *checkCommand) override(flags *pflag.FlagSet, run *recheck.Checker) {
 	}
 	if flags.Changed("strict") {
 		run.Options.Strict = c.strict
+		run.Options.StrictActors = c.strict // as in the simulator
 	}
 
 	run.SearchBytes = c.searchMiB << 20

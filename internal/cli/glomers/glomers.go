@@ -80,9 +80,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 		machine.Format(machine.Jitter)+")")
 	flags.Bool("wasm", false, "simulate the Go packages of --bin as WebAssembly, as on macOS")
 	flags.Bool("no-actor-checks", false, "do not check the rules for actors, in the simulator or in the source")
-	flags.Bool("lenient", false,
-		"give Maelstrom's verdicts: do not fail a run for panics, data races, writes to shared memory "+
-			"or violations that Maelstrom overlooks")
+	flags.Bool("lenient", false, "allow most of what Maelstrom overlooks (docs/verdicts.md)")
 
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")

@@ -92,8 +92,9 @@ func parsePanic(text string, line []byte) *actor.PanicError {
 }
 
 // printedPanic matches the line that a system without an observer prints for a panic. Unlike the text of the error,
-// which a program may print too, it has the position.
-var printedPanic = lazy.Regexp(`^(.*?)actor (.*?) panicked at (.+?:\d+): (.*)`)
+// which a program may print too, it has the position. The line ends with the colon if the value is empty or begins
+// with a line feed.
+var printedPanic = lazy.Regexp(`^(.*?)actor (.*?) panicked at (.+?:\d+):(?: |$)(.*)`)
 
 // panicInText takes a line of plain text from a node's log, and returns the panic that it shows, or nil.
 //

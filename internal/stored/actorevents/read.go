@@ -73,8 +73,9 @@ type logReader struct {
 
 const (
 	bufferBytes = 256 << 10
-	// lineBytesMax is the number of bytes that are examined at the end of a line. A line with a panic has its stack.
-	lineBytesMax = 1 << 20
+	// lineEndBytes is the number of bytes that are examined at each end of a long line. A line with a panic names the
+	// actor before the panic's value, and has the stack after it.
+	lineEndBytes = 1 << 20
 
 	raceBytesMax     = 64 << 10 // of one report of the race detector
 	allRacesBytesMax = 16 << 20
@@ -89,11 +90,11 @@ func (r *logReader) read(path string) {
 	defer file.Close()
 
 	in := textfile.NewReaderSize(file, bufferBytes)
-	var long []byte // the last parts of a line that is longer than the buffer
+	var long []byte // the first and last parts of a line that is longer than the buffer
 	for {
 		line, err := in.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			long = append(long[max(0, len(long)-lineBytesMax):], line...)
+			long = withoutMiddle(append(long, line...))
 			continue
 		}
 		if long != nil {
@@ -106,6 +107,31 @@ func (r *logReader) read(path string) {
 			return
 		}
 	}
+}
+
+// withoutMiddle shortens a line that is much longer than its two ends. A JSON object remains valid if both cuts are
+// inside strings.
+func withoutMiddle(line []byte) []byte {
+	if len(line) < 3*lineEndBytes {
+		return line
+	}
+	return slices.Delete(line, afterEscape(line, lineEndBytes), afterEscape(line, len(line)-lineEndBytes))
+}
+
+// afterEscape returns the first index, from the given one on, that is not inside an escape sequence of JSON.
+func afterEscape(line []byte, from int) int {
+	i := 0
+	for i < from {
+		switch {
+		case line[i] != '\\':
+			i++
+		case line[i+1] == 'u':
+			i += len(`\u0000`)
+		default:
+			i += len(`\n`)
+		}
+	}
+	return i
 }
 
 // add adds one line.

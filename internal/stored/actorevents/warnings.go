@@ -28,6 +28,7 @@ type Warnings struct {
 	// The example of a kind is its first line on the node with the lowest name, so a stored run has the same report as
 	// its simulation.
 	counted loggroup.Groups // the events that a [Log] may count too
+	blocked loggroup.Groups // the handlers that have not responded
 	others  loggroup.Groups
 }
 
@@ -53,6 +54,8 @@ func (w *Warnings) Add(node string, line []byte) {
 	switch actor.RecordKind(kind) {
 	case actor.RecordPanic, actor.RecordRestart, actor.RecordRejected:
 		groups = &w.counted
+	case actor.RecordBlocked:
+		groups = &w.blocked
 	case actor.RecordBlockingCall:
 		// The error is a complete message, and each call in the source is a kind of its own.
 		text := errorIn(line)
@@ -117,9 +120,12 @@ func (w *Warnings) reportedElsewhere(kind string, line []byte) bool {
 // DropCounted removes the kinds that a [Log] counts, for nodes that turn out to report those events too.
 func (w *Warnings) DropCounted() { w.counted = loggroup.Groups{} }
 
+// DropBlocked removes the warning about blocked handlers, for a run whose results have them.
+func (w *Warnings) DropBlocked() { w.blocked = loggroup.Groups{} }
+
 // Lines returns a sentence for each kind.
 func (w *Warnings) Lines() (lines []string) {
-	kinds := slices.Concat(w.counted.Kinds(), w.others.Kinds())
+	kinds := slices.Concat(w.counted.Kinds(), w.blocked.Kinds(), w.others.Kinds())
 	slices.SortFunc(kinds, func(a, b *loggroup.Kind) int { return cmp.Compare(a.Examples[0].Text, b.Examples[0].Text) })
 
 	for _, kind := range kinds[:min(len(kinds), kindsMax)] {

@@ -78,6 +78,17 @@ func TestLenientAllowsAWriteToSharedMemoryUnlessActorsAreStrict(t *testing.T) {
 	}
 }
 
+func TestStrictRunFailsInTheSameWords(t *testing.T) {
+	for _, kind := range []string{checker.DataRace, checker.SharedMemory} {
+		found := []checker.Problem{{Kind: kind, Text: "Text."}}
+		usual := testbench.Outcome{Results: checker.Results{Valid: checker.Valid, Failures: found}}
+		strict := testbench.Outcome{Results: checker.Results{Valid: checker.Invalid, Problems: found}}
+		if got, want := sim.Failure(&strict), sim.Failure(&usual); got != want {
+			t.Errorf("the failure is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestBlockedHandlerMakesARunInvalid(t *testing.T) {
 	t.Parallel()
 	out := echoes(func(n *node.Node) error {

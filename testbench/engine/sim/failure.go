@@ -33,7 +33,7 @@ const brokenRule = "an actor broke a rule: "
 // Failure describes in a few words the most serious problem of a run. It is empty for a valid run. Runs with the same
 // description fail in the same way.
 func Failure(o *testbench.Outcome) string {
-	r := o.Results
+	r := o.Results.Regrouped()
 
 	switch {
 	case o.Err != nil:

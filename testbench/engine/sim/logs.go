@@ -19,6 +19,7 @@ import (
 	"eddy/internal/logformat/logtimes"
 	"eddy/internal/stored"
 	"eddy/internal/stored/actorevents"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -176,8 +177,12 @@ func (l *Logs) note(id string, line []byte) {
 	l.warned.Add(id, line)
 }
 
-// around returns the report's lines about actors: those that the run has counted, and those from the logs.
-func (l *Logs) around(counted []string) []string {
+// around returns the report's lines about actors: those that the run has counted, and those from the logs. The
+// report has the blocked handlers elsewhere.
+func (l *Logs) around(counted []string, blocked []checker.Problem) []string {
+	if len(blocked) > 0 {
+		l.warned.DropBlocked()
+	}
 	if len(counted) > 0 {
 		l.warned.DropCounted()
 	}

@@ -122,7 +122,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Runner)) (out te
 	defer func() {
 		logs.Close()
 		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
-		out.Meta.Actors = logs.around(out.Meta.Actors)
+		out.Meta.Actors = logs.around(out.Meta.Actors, out.Run.Blocked)
 	}()
 
 	if s.Programs == nil || s.Programs.Identity() == "" {
@@ -148,7 +148,7 @@ func (s Simulation) Show(attend func(*testbench.Runner)) testbench.Outcome {
 	defer logs.Close()
 	c.Recorder = s.netLog(testbench.Discard{})
 	out := Run(s.Options, c)
-	out.Meta.Actors = logs.around(out.Meta.Actors)
+	out.Meta.Actors = logs.around(out.Meta.Actors, out.Run.Blocked)
 	return out
 }
 

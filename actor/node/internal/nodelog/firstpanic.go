@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"eddy/actor"
 )
@@ -29,8 +30,8 @@ func (p panicPrinter) Record(e *actor.Record) {
 
 	select {
 	case p.printed <- struct{}{}:
+		value := strings.ReplaceAll(Truncate(fmt.Sprint(panicked.Value)), "\n", `\n`) // A report shows only this line.
 		// The first line feed ends any line that the program has left incomplete.
-		value := Truncate(fmt.Sprint(panicked.Value))
 		_, _ = fmt.Fprintf(p.to, "\nactor %s panicked at %s: %s\n", panicked.Path, panicked.Place, value)
 	default:
 	}
