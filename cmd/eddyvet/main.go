@@ -40,8 +40,8 @@
 // It can miss memory that a parent passes to a child's constructor.
 //
 // The handlers of an actor of actor.Own are its constructor, its optional methods, and the functions that the package
-// passes to actor.To, actor.Tick, node.Serve or node.Accept. Eddyvet misses a function that gets there only through a
-// parameter of another package's function.
+// passes to actor.To, actor.With, actor.Tick, node.Serve, node.Accept or task.Ask. Eddyvet misses a function that gets
+// there only through a parameter of another package's function.
 //
 // A node's code consists of the functions that take a Node or a Task, and the functions and actors that they use.
 // Eddyvet assumes that a service function serves several nodes. It misses:
@@ -71,12 +71,13 @@ import (
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/locals"
 	"eddy/cmd/eddyvet/internal/maporder"
+	"eddy/cmd/eddyvet/internal/methods"
 	"eddy/cmd/eddyvet/internal/stdout"
 )
 
 var rules = []*analysis.Analyzer{
 	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, locals.Analyzer,
-	maporder.Analyzer, stdout.Analyzer,
+	maporder.Analyzer, methods.Analyzer, stdout.Analyzer,
 }
 
 func main() {

@@ -212,7 +212,7 @@ var encodes = []string{
 // otherEmitters are the remaining functions that produce a message.
 var otherEmitters = []string{
 	Actor + ".Reply.Fail", Actor + ".Context.After", Actor + ".Do", Task + ".Each", Task + ".Spawn",
-	Task + ".Task.Sleep",
+	Task + ".Task.Sleep", Ask,
 }
 
 // callsElsewhere are the functions whose function arguments run in another actor or task.

@@ -4,16 +4,24 @@ import "go/types"
 
 // This file describes the actors whose messages are the methods of their state.
 
-// These functions create such an actor, its messages, and the route to a method with a result.
+// These functions create such an actor, its messages, and the calls of a method with a result.
 const (
 	Own   = Actor + ".Own"
 	To    = Actor + ".To"
+	With  = Actor + ".With"
 	Tick  = Actor + ".Tick"
 	Serve = Node + ".Serve"
+	Ask   = Task + ".Ask"
 )
 
 // Methods are the functions that make a function argument a handler of such an actor, with the index of that argument.
-var Methods = map[string]int{To: 0, Tick: 0, Serve: 3, Node + ".Accept": 3}
+var Methods = map[string]int{To: 0, With: 0, Tick: 0, Serve: 3, Node + ".Accept": 3, Ask: 2}
+
+// ReturnsBuilder reports whether the function returns one that turns an argument into a message.
+func ReturnsBuilder(name string) bool { return name == To || name == With }
+
+// MessageOfRef returns M if t is an actor.Ref[M], and otherwise nil.
+func MessageOfRef(t types.Type) types.Type { return typeArgument(t, Actor+".Ref") }
 
 // StateOfMessage returns S if t is an actor.Method[S], and otherwise nil.
 func StateOfMessage(t types.Type) types.Type { return typeArgument(t, Actor+".Method") }

@@ -30,7 +30,7 @@ Test files are not checked, unless they contain examples and no tests.`,
 
 const directive = "//eddyvet:ignore"
 
-var rules = []string{"alias", "blocking", "capture", "clock", "globals", "locals", "maporder", "stdout"}
+var rules = []string{"alias", "blocking", "capture", "clock", "globals", "locals", "maporder", "methods", "stdout"}
 
 // Set holds the parts of a package in which reports are suppressed.
 type Set struct{ spans []span }

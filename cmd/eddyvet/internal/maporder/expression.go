@@ -182,7 +182,7 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		args = slices.Concat([]ast.Expr{method.X}, args)
 	} else if literal, ok := call.Fun.(*ast.FuncLit); ok {
 		w.eval(literal)
-	} else if inner, ok := ast.Unparen(call.Fun).(*ast.CallExpr); ok && w.calleeName(inner) == api.To {
+	} else if inner, ok := ast.Unparen(call.Fun).(*ast.CallExpr); ok && api.ReturnsBuilder(w.calleeName(inner)) {
 		w.eval(inner)
 	}
 
@@ -217,6 +217,9 @@ func (w *walker) call(call *ast.CallExpr) taint {
 	case api.Emits(name):
 		w.sent(w.message(name, taints), call.Pos())
 		w.emits([]string{api.Short(name)}, call.Pos())
+		if name == api.Ask && len(args) == 4 {
+			return w.resultOf(args[2])
+		}
 	case strings.HasPrefix(name, "math/rand/v2.Rand."):
 		w.emits([]string{api.Short(name)}, call.Pos())
 	case w.locals[w.location(call.Fun).variable] != nil:

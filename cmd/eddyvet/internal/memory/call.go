@@ -100,6 +100,11 @@ func (f *function) goStatement(call *ssa.CallCommon) {
 func (f *function) runtime(site ssa.CallInstruction) {
 	call := site.Common()
 	name := api.Name(program.Callee(call))
+	if name == api.Ask {
+		f.ask(call.Args[1], call.Args[2], call.Args[3])
+		return
+	}
+
 	for i, arg := range call.Args {
 		listedIn := func(table map[string]int) bool {
 			n, ok := table[name]

@@ -209,6 +209,7 @@ func (f *function) step() {
 		}
 	case *ssa.Return:
 		f.lendResult(i)
+		f.sendResult(i)
 		for n, result := range i.Results {
 			if f.final {
 				f.summary.Results = f.summary.Results.union(f.eval(result).as(index(n)))

@@ -155,7 +155,7 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		return first
 	case name == api.Tick:
 		return f.methodMessage(first, nil)
-	case name == api.Task+".Call":
+	case name == api.Task+".Call", name == api.Ask:
 		return f.reply(results.(*types.Tuple).At(0).Type()).as(index(0))
 	case name == api.Node+".Node.IDs":
 		return pointerTo(nodeIDs + deref)

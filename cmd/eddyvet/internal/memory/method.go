@@ -13,11 +13,12 @@ import (
 
 // This file interprets the messages and the constructors of the actors of actor.Own.
 
-// An actor.Method points to memory whose root ends with methodSuffix, and which has two parts.
+// An actor.Method points to memory whose root ends with methodSuffix, and which has up to three parts.
 const (
 	methodSuffix = "!"
 	handlerStep  = "/0"
 	argumentStep = "/1"
+	valueStep    = "/2" // the value that is given to actor.With
 )
 
 const remedyOfOwn = "create the state inside the constructor, which runs again for each restart and each shard"
@@ -32,7 +33,8 @@ func (f *function) methodMessage(handler value, argument ssa.Value) value {
 	return message
 }
 
-// builtMessage returns the message that builder makes of an argument, or nil unless builder is a result of actor.To.
+// builtMessage returns the message that builder makes of an argument, or nil unless builder is a result of actor.To
+// or actor.With.
 func (f *function) builtMessage(builder, argument ssa.Value) value {
 	to := f.program.Builder(builder)
 	if to == nil {
@@ -44,7 +46,27 @@ func (f *function) builtMessage(builder, argument ssa.Value) value {
 	if _, constant := handler.(*ssa.Function); !constant && to.Parent() != f.fn {
 		return f.methodMessage(nil, argument)
 	}
-	return f.methodMessage(f.eval(handler), argument)
+
+	message := f.methodMessage(f.eval(handler), argument)
+	if api.Name(program.Callee(&to.Call)) == api.With && to.Parent() == f.fn {
+		bound := to.Call.Args[1]
+		f.heap.store(message.address(valueStep), f.eval(bound), bound.Type())
+	}
+	return message
+}
+
+// ask interprets the send of a call of task.Ask.
+func (f *function) ask(to, handler, body ssa.Value) {
+	if t := api.MessageOfRef(to.Type()); t != nil {
+		f.send(f.methodMessage(f.eval(handler), body), t, "the request", false)
+	}
+}
+
+// sendResult gives away the result of a method that task.Ask calls. Unlike node.Serve, that does not encode it.
+func (f *function) sendResult(exit *ssa.Return) {
+	if len(exit.Results) == 2 && f.program.IsAsked(f.fn) {
+		f.send(f.eval(exit.Results[0]), exit.Results[0].Type(), "the result for task.Ask", false)
+	}
 }
 
 // handlerOf returns the function that a message calls, or nil if it is not an actor.Method with a known function.

@@ -58,7 +58,11 @@ func (p *Program) WrapperPos(f *ssa.Function) token.Pos { return p.methods[f].po
 // HandlersOfState returns the handlers of the actor that owns a state of type t. The state is their first parameter.
 func (p *Program) HandlersOfState(t types.Type) []*ssa.Function { return p.states[api.TypeName(t)] }
 
-// Builder returns the call of actor.To whose result the function value v is, or nil if v may be anything else.
+// IsAsked reports whether task.Ask calls f, and so passes its result to another actor.
+func (p *Program) IsAsked(f *ssa.Function) bool { return p.asked[Object(f)] && f.Synthetic == "" }
+
+// Builder returns the call of actor.To or actor.With whose result the function value v is, or nil if v may be anything
+// else.
 func (p *Program) Builder(v ssa.Value) (to *ssa.Call) {
 	sources := 0
 	p.values.trace(v, true, map[ssa.Value]bool{}, func(source ssa.Value) {
@@ -95,13 +99,20 @@ func (p *Program) findStateIn(call *ssa.Call) {
 		p.addState(state)
 	}
 
-	i, ok := api.Methods[api.Name(Callee(&call.Call))]
+	name := api.Name(Callee(&call.Call))
+	i, ok := api.Methods[name]
 	if !ok {
 		return
 	}
 	p.values.trace(call.Call.Args[i], true, map[ssa.Value]bool{}, func(source ssa.Value) {
-		if f, ok := source.(*ssa.Function); ok {
-			p.addMethod(f, call.Pos())
+		f, ok := source.(*ssa.Function)
+		if !ok {
+			return
+		}
+
+		p.addMethod(f, call.Pos())
+		if name == api.Ask && Object(f) != nil {
+			p.asked[Object(f)] = true
 		}
 	})
 }

@@ -35,6 +35,7 @@ type Program struct {
 
 	states  map[string][]*ssa.Function // see [Program.HandlersOfState]; by the name of the type
 	methods map[*ssa.Function]method
+	asked   map[*types.Func]bool // see [Program.IsAsked]
 
 	calls  map[*ssa.Function][]Call
 	uses   map[*ssa.Function][]Use
@@ -75,6 +76,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	p.states = map[string][]*ssa.Function{}
 	p.methods = map[*ssa.Function]method{}
+	p.asked = map[*types.Func]bool{}
 	p.findStates()
 
 	for _, f := range p.Funcs {

@@ -245,8 +245,8 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 	})
 }
 
-// trace calls found for each source of the function value v: a function, a call of actor.To, or, unless the value was
-// kept, a parameter.
+// trace calls found for each source of the function value v: a function, a call of actor.To or actor.With, or, unless
+// the value was kept, a parameter.
 func (r *resolver) trace(v ssa.Value, kept bool, seen map[ssa.Value]bool, found func(source ssa.Value)) {
 	if seen[v] {
 		return
@@ -287,7 +287,7 @@ func (r *resolver) trace(v ssa.Value, kept bool, seen map[ssa.Value]bool, found 
 			kept = kept || !isVariable
 		}
 	case *ssa.Call:
-		if api.Name(Callee(&v.Call)) == api.To {
+		if api.ReturnsBuilder(api.Name(Callee(&v.Call))) {
 			found(v)
 		}
 		sources = returnedBy(Origin(v.Call.StaticCallee()))

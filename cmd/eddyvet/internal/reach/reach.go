@@ -74,6 +74,8 @@ func (r Rule) Check(pass *analysis.Pass) {
 
 	var roots []*ssa.Function
 	for _, f := range s.program.Funcs {
+		// A handler in a test file is no root, or its calls would lead to reports in the package's other files. A
+		// comment on the line of any other function covers only that line, so its body is still searched.
 		if s.ignored(f.Pos()) && strings.HasSuffix(pass.Fset.Position(f.Pos()).Filename, "_test.go") {
 			continue
 		}
