@@ -10,9 +10,14 @@ import (
 // options holds the settings of one actor, which [Option] values modify.
 type options struct {
 	kernel.Options
-	shards int           // 0 unless [Shards] is set
-	fixed  *fixedOptions // nil unless a setting is [Fixed]
+	shards   int           // 0 unless [Shards] is set
+	interval time.Duration // 0 unless an override sets the period of a ticker
+	fixed    *fixedOptions // nil unless a setting is [Fixed]
 }
+
+// SetInterval lets package overrides build the option for the key interval. A program has no use for that option,
+// because it passes the period to [SpawnTicker].
+func (o *options) SetInterval(period time.Duration) { o.interval = period }
 
 // Defaults for the options of an actor.
 const (

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"strings"
+	"time"
 
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/actorpath"
@@ -33,6 +35,18 @@ type override struct {
 func (o override) matches(name string) bool {
 	matches, _ := path.Match(o.pattern, name)
 	return name != "" && (matches || o.pattern == "**")
+}
+
+// hasWildcard reports whether the pattern can match more than one path.
+func (o override) hasWildcard() bool { return strings.ContainsAny(o.pattern, "*?[") }
+
+// interval returns the period that the override gives to tickers, or 0 if it sets none.
+func (o override) interval() time.Duration {
+	var set options
+	for _, option := range o.options {
+		set = option(set)
+	}
+	return set.interval
 }
 
 // Fixed applies an option that sets the capacity, the overflow policy, [OnDemand] or [Shards], and protects that
@@ -88,6 +102,11 @@ func (s *System) applyOverrides(actor, group string, o options) options {
 		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", fixed.overflow, reject)
 		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", fixed.onDemand, reject)
 
+		if !o.Ticker && !override.hasWildcard() && override.interval() > 0 {
+			s.reportRejected(actor, fmt.Errorf("%s has no interval, because it is not a ticker; "+
+				"name an actor that actor.SpawnTicker has started, or use ** for all of them", actor))
+		}
+
 		s.noteOverride(override, "mailbox", o.Capacity != original.Capacity)
 		s.noteOverride(override, "overflow", o.Overflow != original.Overflow)
 		s.noteOverride(override, "on-demand", o.OnDemand != original.OnDemand)
@@ -115,14 +134,36 @@ func (s *System) overrideShards(group string, o options) int {
 	return o.shards
 }
 
+// overrideInterval returns the first period of a ticker, after the overrides that match it. If reason is not empty, the
+// period is fixed.
+func (s *System) overrideInterval(ticker string, period time.Duration, reason string) time.Duration {
+	for _, override := range s.settings.overrides {
+		interval := override.interval()
+		switch {
+		case interval == 0 || !override.matches(ticker):
+		case reason == "":
+			s.noteOverride(override, "interval", interval != period)
+			s.noteOverride(override, actorpath.MatchedTicker, true)
+			period = interval
+		case !override.hasWildcard():
+			s.rejecter(override, ticker)("interval", reason)
+		}
+	}
+	return period
+}
+
 // rejecter returns a function that reports the attempt of an override to change a fixed setting of an actor.
 func (s *System) rejecter(o override, actor string) func(setting, reason string) {
 	return func(setting, reason string) {
 		if o.pattern != "**" {
-			err := fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)
-			s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: err})
+			s.reportRejected(actor, fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason))
 		}
 	}
+}
+
+// reportRejected reports why an override cannot apply to an actor.
+func (s *System) reportRejected(actor string, err error) {
+	s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: err})
 }
 
 // noteOverride tells the system's owner if an override has had an effect.

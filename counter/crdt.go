@@ -17,6 +17,7 @@ import (
 	"eddy/internal/servicekit/deadline"
 	"eddy/internal/servicekit/link"
 	"eddy/internal/servicekit/route"
+	"eddy/internal/servicekit/ticks"
 )
 
 type (
@@ -105,7 +106,7 @@ func newCRDTCounter(
 	r.savedUpTo = r.replica.lastChange
 
 	if len(n.IDs()) > 1 {
-		actor.SpawnTicker[crdtMessage](c, "ticker", config.Interval, tick{}, c.Self())
+		actor.SpawnTicker[crdtMessage](ticks.Fixed(c, "--interval"), "ticker", config.Interval, tick{}, c.Self())
 	}
 	r.declareInvariant()
 	return r

@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/servicekit/deadline"
+	"eddy/internal/servicekit/ticks"
 )
 
 type (
@@ -89,7 +90,7 @@ func newStoreCounter(
 	l.inherited = s.durable
 	l.others = newPeerShards(l)
 	if config.Write == Behind {
-		actor.SpawnTicker[storeMessage](c, "ticker", config.Interval, tick{}, c.Self())
+		actor.SpawnTicker[storeMessage](ticks.Fixed(c, "--interval"), "ticker", config.Interval, tick{}, c.Self())
 	}
 	return l
 }

@@ -58,7 +58,7 @@ func newPacedStar(owner *store) strategy {
 		c:      c,
 		node:   n,
 		store:  owner,
-		ticker: ticks.New[message](c, "ticker", tick{}),
+		ticker: ticks.New[message](c, "ticker", "--interval", tick{}),
 		timers: make(map[star.Timer]actor.Timer),
 	}
 	s.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[star.Command, star.Report]{

@@ -40,7 +40,8 @@ type pushPull struct {
 }
 
 func newPushPull(s *store) strategy {
-	p := &pushPull{store: s, neighbours: s.neighbours(), ticker: ticks.New[message](s.c, "ticker", tick{})}
+	p := &pushPull{store: s, neighbours: s.neighbours()}
+	p.ticker = ticks.New[message](s.c, "ticker", "--interval", tick{})
 	p.exchanger = newExchanger(s, pushPullType, p.makeDue)
 	p.ticker.Start()
 	return p

@@ -93,8 +93,8 @@ func newRelayer(s *store) strategy {
 		set:       s.set,
 		rules:     s.config.rules(),
 		byID:      make(map[string]*peer),
-		ticker:    ticks.New[message](s.c, "ticker", tick{}),
-		hubTicker: ticks.New[message](s.c, "ticker/hubs", hubTick{}),
+		ticker:    ticks.New[message](s.c, "ticker", "--interval", tick{}),
+		hubTicker: ticks.New[message](s.c, "ticker/hubs", "--hub-interval", hubTick{}),
 	}
 	r.links = link.NewSet[message](s.c, timerRetryLinks{}, link.Spec[relay.Command, relay.Report]{
 		Node: s.node, Options: s.config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,

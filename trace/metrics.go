@@ -24,7 +24,8 @@ type MetricsLine struct {
 	Overrides []string `json:"overrides,omitempty"`
 	// Defaults are those of their settings that have changed no actor, such as "gossip:mailbox=256".
 	Defaults []string `json:"defaults,omitempty"`
-	// Groups are the patterns of the overrides that have matched a group of shards.
+	// Groups are the patterns of the overrides that have matched a group of shards and, followed by ":interval",
+	// those that have set the interval of a ticker.
 	Groups []string `json:"groups,omitempty"`
 	// Input is zero if no message had to wait for admission.
 	Input InputMetrics `json:"input,omitzero"`

@@ -15,6 +15,9 @@ const ShardText = "as a shard"
 // group.
 const MatchedGroup = "group"
 
+// MatchedTicker is like [MatchedGroup] for a ticker whose interval the override has set.
+const MatchedTicker = "ticker"
+
 // ShardOf returns the index of the shard that owns a key. Programs store data by shard, so the result must never
 // change.
 //

@@ -34,7 +34,7 @@ type Override struct {
 	Options []actor.Option
 }
 
-var keys = []string{"mailbox", "overflow", "on-demand", "shards", "service-time"}
+var keys = []string{"mailbox", "overflow", "on-demand", "shards", "interval", "service-time"}
 
 var policies = map[string]actor.Overflow{
 	"grow":        actor.Grow,
@@ -121,6 +121,13 @@ func optionOf(key, value string) (actor.Option, error) {
 		}
 		return actor.Shards(n), nil
 
+	case "interval":
+		d, err := time.ParseDuration(value)
+		if err != nil || d < time.Millisecond || d > time.Hour {
+			return nil, fmt.Errorf("interval=%s: expected a time from 1ms to 1h, such as 200ms", value)
+		}
+		return intervalOption[actor.Option](d), nil
+
 	case "service-time":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < 0 || d > time.Hour {
@@ -130,6 +137,18 @@ func optionOf(key, value string) (actor.Option, error) {
 	}
 
 	return nil, fmt.Errorf("there is no setting %q%s", key, prose.Suggest(key, keys))
+}
+
+// intervalOption returns the option that replaces the period of a ticker. F must be [actor.Option]. The type of its
+// argument is not exported, so it is inferred as O.
+func intervalOption[F ~func(O) O, O any, P interface {
+	*O
+	SetInterval(time.Duration)
+}](period time.Duration) F {
+	return func(o O) O {
+		P(&o).SetInterval(period)
+		return o
+	}
 }
 
 // Matches reports whether the override names the actor with the given path, or the group to which it seems to belong.
@@ -187,7 +206,7 @@ func RejectShards(texts []string) error {
 // Seen holds the reports of a run's nodes about their actors.
 type Seen struct {
 	Paths    []string // the paths of all actors that were spawned, with duplicates
-	Groups   []string // the patterns that have matched a group of shards, with duplicates
+	Groups   []string // the results of [Effects.Groups], with duplicates
 	Rejected []string // the reasons why overrides were rejected
 
 	defaults    []string
@@ -216,7 +235,13 @@ func (e *UnmatchedError) Error() string {
 
 	o := e.Overrides[0]
 	cause := "no actor on any node"
-	if slices.Contains(o.Keys, "shards") {
+	switch {
+	case slices.Contains(o.Keys, "interval") && slices.Contains(o.Keys, "shards"):
+		cause = "no ticker, or no group of shards"
+	case slices.Contains(o.Keys, "interval"):
+		cause = "no ticker whose interval can be set. A program starts one with actor.SpawnTicker, " +
+			"whereas Eddy's services take their intervals from flags"
+	case slices.Contains(o.Keys, "shards"):
 		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, " +
 			"and its path has no number: the group of log/0 and log/1 is log"
 		if o.Pattern == Everything {
@@ -239,6 +264,9 @@ func (s Seen) Check(texts []string) error {
 	}
 
 	all = slices.DeleteFunc(all, func(o Override) bool {
+		if slices.Contains(o.Keys, "interval") && !slices.Contains(s.Groups, o.Pattern+tickerSuffix) {
+			return false
+		}
 		if slices.Contains(s.Groups, o.Pattern) {
 			return true
 		}

@@ -1,5 +1,5 @@
 // Package ticks lets an actor request one tick at a time from a ticker, so that an idle actor receives none. The
-// services use it to end their batch intervals.
+// services use it to end their batch intervals. It also protects all their tickers from the actor setting interval.
 package ticks
 
 import (
@@ -24,10 +24,23 @@ type pacer interface {
 }
 
 // New returns a Ticker that sends the message tick to the actor of c. The ticker is that actor's child, with the given
-// name.
-func New[M any](c *actor.Context[M], name string, tick M) *Ticker {
-	return &Ticker{clock: c, spawn: func() pacer { return actor.SpawnTicker(c, name, 0, tick, c.Self()) }}
+// name. flag is as for [Fixed].
+func New[M any](c *actor.Context[M], name, flag string, tick M) *Ticker {
+	spawn := func() pacer { return actor.SpawnTicker(Fixed(c, flag), name, 0, tick, c.Self()) }
+	return &Ticker{clock: c, spawn: spawn}
 }
+
+// Fixed returns a scope for [actor.SpawnTicker] in which --actor cannot set the interval. The error for an attempt
+// names flag, the service's own flag for that purpose.
+func Fixed(s actor.Scope, flag string) actor.Scope { return fixedScope{s, flag} }
+
+type fixedScope struct {
+	actor.Scope
+	flag string
+}
+
+// WhyIntervalIsFixed is the method that [actor.SpawnTicker] looks for.
+func (s fixedScope) WhyIntervalIsFixed() string { return "use the service's flag " + s.flag }
 
 // Start spawns the ticker unless it is running. It requests no tick.
 func (t *Ticker) Start() {

@@ -14,6 +14,7 @@ import (
 	"eddy/internal/nodekit/peers"
 	"eddy/internal/servicekit/deadline"
 	"eddy/internal/servicekit/stateful"
+	"eddy/internal/servicekit/ticks"
 	"eddy/internal/services/kv/internal/bootstrap"
 	"eddy/internal/services/kv/internal/exchange"
 	"eddy/internal/services/kv/internal/kvstore"
@@ -87,7 +88,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		}
 		return r
 	}, actor.Capacity(capacity), actor.WhenFull(actor.Reject), actor.Restarts(0, 0)) // a restart loses unsaved state
-	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)
+	actor.SpawnTicker[message](ticks.Fixed(n, "--latency"), "ticker", config.Latency, timerTick{}, to)
 
 	routeReplication(n, to)
 	return to, nil

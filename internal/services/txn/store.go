@@ -65,7 +65,7 @@ func newStore(
 ) actor.Actor[message] {
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
 	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
-	s.schedule.ticker = ticks.New[message](c, "ticker", timerWindow{})
+	s.schedule.ticker = ticks.New[message](c, "ticker", "--interval", timerWindow{})
 	s.decisions = nodestate.Decisions(n)
 	s.relay.recent = versions{}
 
