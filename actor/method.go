@@ -2,10 +2,10 @@ package actor
 
 import "eddy/actor/internal/method"
 
-// Method is the message type of an actor whose state is an S: each message calls one method of the state. [To] and
-// [Tick] create such messages, and [Own] creates the actor.
+// Method is the message type of an actor whose state is an S: each message calls one method of the state. [To],
+// [With] and [Tick] create such messages, and [Own] creates the actor.
 //
-// A trace names the method and shows its argument. If the argument is [Refusable] or a [Viewer], so is the message.
+// A trace names the method and shows its arguments. If an argument is [Refusable] or a [Viewer], so is the message.
 // A generic method or a function literal has no name at run time, so a trace names the state and the position at which
 // the handler is written, as in "meter@main.go:20".
 type Method[S any] interface{ method.Message[S] }
@@ -28,6 +28,9 @@ func Own[S any](construct func(self Self[S]) *S) Constructor[Method[S]] {
 		if state == nil {
 			return nil // The runtime reports that.
 		}
+		if owned := self.owner().System().Owned; owned != nil {
+			owned(self.owner(), state, construct)
+		}
 		return owner[S]{method.NewOwner(state)}
 	}
 }
@@ -46,13 +49,28 @@ func (o owner[S]) Receive(_ Self[S], m Method[S]) { o.Handle(m) }
 //
 //	actor.Ask(m.self, other, time.Second, actor.To((*meter).total), actor.To((*meter).gotTotal))
 //
-// A message has one argument, so use a struct for several values, and [Tick] for none. As for any message, the sender
-// must not modify the memory that the argument refers to.
+// For a method with two arguments use [With], and for one without any, [Tick]. As for any message, the sender must not
+// modify the memory that the argument refers to.
 func To[S, A any](handler func(*S, A)) func(A) Method[S] {
 	if handler == nil {
 		panic("actor: the method for To is nil")
 	}
 	return func(argument A) Method[S] { return method.New("", handler, argument) }
+}
+
+// With is [To] for a method with two arguments, of which value is the first. An [Answer] can thus reach a method
+// together with a value of the caller's, such as the peer that it has called:
+//
+//	func (c *counter) fetched(peer string, a actor.Answer[int64]) { ... }
+//
+//	node.ReadFresh(c.self, kv, peer, node.KVOptions{}, actor.With((*counter).fetched, peer))
+//
+// Both arguments are part of the message, and a trace shows them as Value and Argument.
+func With[S, V, A any](handler func(*S, V, A), value V) func(A) Method[S] {
+	if handler == nil {
+		panic("actor: the method for With is nil")
+	}
+	return func(argument A) Method[S] { return method.NewBound(handler, value, argument) }
 }
 
 // Tick returns the message that calls a method without an argument, for [SpawnTicker], [Context.After] or [Ref.Send].

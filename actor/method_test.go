@@ -113,3 +113,53 @@ func TestSharedArgumentIsReportedWithItsMethod(t *testing.T) {
 		t.Errorf("the send is at %s, want this file", all[0].Position)
 	}
 }
+
+func (t *tally) crashWithBoth(_, _ refusal)              { panic("crash") }
+func (t *tally) countTimes(word string, times int)       { t.counts[word] += times }
+func (t *tally) countOf(word string, r actor.Reply[int]) { r.Send(t.counts[word]) }
+func (t *tally) adoptIf(counts map[string]int, _ bool)   { t.counts = counts }
+
+func (t *tally) shareAsValue(to actor.Ref[actor.Method[tally]]) {
+	to.Send(actor.With((*tally).adoptIf, t.counts)(true))
+	t.counts["late"]++
+}
+
+func TestWithPassesItsValueBeforeTheArgument(t *testing.T) {
+	ref := actor.Spawn(actor.NewSystem("test", actor.NewSimulator(1)), "tally", actor.Own(newTally))
+
+	ref.Send(actor.With((*tally).countTimes, "word")(3))
+	got, err := actor.Call(ref, time.Second, actor.With((*tally).countOf, "word"))
+
+	if got != 3 || err != nil {
+		t.Errorf("got %d and %v, want 3", got, err)
+	}
+}
+
+func TestPanicOfAMethodRefusesBothArgumentsOfWith(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("text", simulator, actor.WithObserver(ignoreRecords{}))
+	ref := actor.Spawn(sys, "tally", actor.Own(newTally))
+
+	var causes [2]error
+	ref.Send(actor.With((*tally).crashWithBoth, refusal{&causes[0]})(refusal{&causes[1]}))
+	simulator.Run(time.Second)
+
+	for i, cause := range causes {
+		if _, isPanic := errors.AsType[*actor.PanicError](cause); !isPanic {
+			t.Errorf("argument %d was refused with %v, want the panic", i, cause)
+		}
+	}
+}
+
+func TestSharedValueOfWithIsReportedWithItsMethod(t *testing.T) {
+	simulator := actor.NewSimulator(1)
+	simulator.CheckRules()
+	shards := actor.SpawnShards(actor.NewSystem("text", simulator), "tally", actor.Own(newTally), actor.Shards(2))
+	shards[0].Send(actor.To((*tally).shareAsValue)(shards[1]))
+	simulator.Run(time.Second)
+
+	all := simulator.Violations()
+	if len(all) != 1 || !strings.Contains(all[0].Text, "Value of the message tally.adoptIf to tally/1 at ") {
+		t.Errorf("got %v, want one violation that names the method", all)
+	}
+}

@@ -221,6 +221,9 @@ func (stopPoll) Describe(d *describe.Description) {
 
 // subjectOf returns the value that describes a message: the message itself, or else the body of its request.
 func subjectOf(message any) (subject any) {
+	if pair, ok := message.(describe.Pair); ok {
+		return describe.Pair{Value: subjectOf(pair.Value), Argument: subjectOf(pair.Argument)}
+	}
 	if request, ok := message.(interface{ payload() any }); ok && !describe.Supports(message) {
 		defer func() { _ = recover() }() // The message may embed a nil pointer to a request.
 		return request.payload()

@@ -39,6 +39,9 @@ type Event struct {
 
 // Report passes an event to the system's observer. Any goroutine may call it.
 func (s *System) Report(e *Event) {
+	if e.Kind == EventRestart || e.Kind == EventEscalate {
+		s.hasLostState.set()
+	}
 	if s.Reported != nil {
 		s.Reported(*e)
 	}
@@ -49,6 +52,9 @@ func (s *System) Report(e *Event) {
 		s.printFailure(e)
 	}
 }
+
+// HasLostState reports whether a failure has restarted or stopped any actor so far. Any goroutine may call it.
+func (s *System) HasLostState() bool { return s.hasLostState.isSet() }
 
 // printFailure writes an event to standard error if it is a failure or a warning. It stands in for the observer of a
 // system.

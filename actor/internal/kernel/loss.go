@@ -58,8 +58,10 @@ func (a *Actor) explainDiscard(e Envelope) (warning string) {
 
 // isReportedToSender reports whether [notifySender] does anything for an entry.
 func isReportedToSender(e Envelope) bool {
-	_, isRefusable := method.Argument(e.Message).(refusable)
-	return isRefusable || e.Signal.Request() != nil
+	for range method.Implementing[refusable](e.Message) {
+		return true
+	}
+	return e.Signal.Request() != nil
 }
 
 // rejectInput disposes of a message that a stopping system has turned away.
@@ -80,10 +82,16 @@ func (a *Actor) DiscardAll(all []Envelope) {
 func notifySender(e Envelope, cause error) {
 	if request := e.Signal.Request(); request != nil {
 		request.fail(cause)
-	} else if m, ok := method.Argument(e.Message).(refusable); ok {
-		defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
-		m.Refuse(cause)
+		return
 	}
+	for m := range method.Implementing[refusable](e.Message) {
+		refuse(m, cause)
+	}
+}
+
+func refuse(m refusable, cause error) {
+	defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
+	m.Refuse(cause)
 }
 
 // countRejected counts a rejected message. It reports the 1st, 2nd, 4th, 8th rejection and so on, so that an overloaded

@@ -5,11 +5,14 @@
 package method
 
 import (
+	"iter"
 	"path"
 	"reflect"
 	"runtime"
 	"strconv"
 	"strings"
+
+	"eddy/internal/actorkit/describe"
 )
 
 // Message is a call of a method of an S.
@@ -38,6 +41,42 @@ func (c *Call[S, A]) MessageType() string {
 	return Name(c.method)
 }
 
+// Bound is a [Message] with two arguments; see actor.With.
+type Bound[S, V, A any] struct {
+	method   func(*S, V, A)
+	value    V
+	argument A
+}
+
+// NewBound returns a call of method.
+func NewBound[S, V, A any](method func(*S, V, A), value V, argument A) *Bound[S, V, A] {
+	return &Bound[S, V, A]{method, value, argument}
+}
+
+func (b *Bound[S, V, A]) invoke(state *S) { b.method(state, b.value, b.argument) }
+func (b *Bound[S, V, A]) unwrap() any     { return describe.Pair{Value: b.value, Argument: b.argument} }
+
+// MessageType returns the name of the method, for traces.
+func (b *Bound[S, V, A]) MessageType() string { return Name(b.method) }
+
+// Query is a [Message] whose method has results; see task.Ask.
+type Query[S, Q, R any] struct {
+	method   func(*S, Q) (R, error)
+	argument Q
+	reply    func(R, error)
+}
+
+// NewQuery returns a call of method that passes the results to reply, in the actor's goroutine.
+func NewQuery[S, Q, R any](method func(*S, Q) (R, error), argument Q, reply func(R, error)) *Query[S, Q, R] {
+	return &Query[S, Q, R]{method, argument, reply}
+}
+
+func (q *Query[S, Q, R]) invoke(state *S) { q.reply(q.method(state, q.argument)) }
+func (q *Query[S, Q, R]) unwrap() any     { return q.argument }
+
+// MessageType returns the name of the method, for traces.
+func (q *Query[S, Q, R]) MessageType() string { return Name(q.method) }
+
 // Plain is a [Message] without an argument.
 type Plain[S any] func(*S)
 
@@ -53,12 +92,30 @@ type wrapper interface {
 	MessageType() string
 }
 
-// Argument returns the argument of a [Message], or nil if it has none. It returns any other message unchanged.
+// Argument returns the argument of a [Message], a [describe.Pair] if it has two, or nil if it has none. It returns any
+// other message unchanged.
 func Argument(message any) any {
 	if w, ok := message.(wrapper); ok {
 		return w.unwrap()
 	}
 	return message
+}
+
+// Implementing iterates over the arguments of a [Message] that implement the interface I. Any other message counts as
+// its own argument.
+func Implementing[I any](message any) iter.Seq[I] {
+	return func(yield func(I) bool) {
+		arguments := [2]any{Argument(message)}
+		if pair, ok := arguments[0].(describe.Pair); ok {
+			arguments = [2]any{pair.Value, pair.Argument}
+		}
+
+		for _, argument := range arguments {
+			if found, ok := argument.(I); ok && !yield(found) {
+				return
+			}
+		}
+	}
 }
 
 // NameOf returns the name of the method that a message calls, or "" if it is not a [Message].

@@ -352,15 +352,14 @@ func (sim *Simulator) observe(s kernel.StepInProgress) {
 	if s.Envelope.Signal.IsMessage() {
 		kind = "receive"
 		typ = cmp.Or(method.NameOf(s.Envelope.Message), a.TypeName())
-		if m, ok := method.Argument(s.Envelope.Message).(fmt.Stringer); ok {
-			text = m.String()
+		for m := range method.Implementing[fmt.Stringer](s.Envelope.Message) {
+			if shown := m.String(); shown != "" {
+				text += " " + shown
+			}
 		}
 	} else if s.Envelope.Signal != kernel.StartSignal {
 		kind = "signal"
 		typ = s.Envelope.Signal.Name()
-	}
-	if text != "" {
-		text = " " + text
 	}
 
 	// An error must not stop the simulator.

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/method"
 	"eddy/actor/node"
+	"eddy/actor/node/internal/nilerror"
 	"eddy/actor/node/wire"
 	"eddy/internal/nodekit/nodestate"
 )
@@ -26,6 +28,32 @@ func Call[M, A any](t *Task, to actor.Ref[M], build func(actor.Reply[A]) M) (A, 
 
 	value, _ := result.Value.(A) // The assertion fails for a nil interface value.
 	return value, result.Err
+}
+
+// Ask calls a method of an actor's state (see [actor.Own]), and waits for its results. The method has the form that
+// [node.Serve] takes:
+//
+//	func (b *broker) send(e entry) (position, error) { ... }
+//
+//	at, err := task.Ask(t, ref, (*broker).send, e)
+//
+// If the method returns an error, Ask returns that error and the zero R. The other errors, and the timeout, are those
+// of [Call]. Both the body and the result are messages. So unlike a method of node.Serve, whose result is encoded
+// immediately, this one must not return memory that the actor modifies later.
+func Ask[S, Q, R any](t *Task, to actor.Ref[actor.Method[S]], handler func(*S, Q) (R, error), body Q) (R, error) {
+	if handler == nil {
+		panic("task: the method for Ask is nil")
+	}
+
+	return Call(t, to, func(reply actor.Reply[R]) actor.Method[S] {
+		return method.NewQuery(handler, body, func(result R, err error) {
+			if nilerror.Normalize(err) != nil {
+				reply.Fail(err)
+				return
+			}
+			reply.Send(result)
+		})
+	})
 }
 
 // callGrace is how long after the deadline of a task its calls expire, so that the task is terminated first.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/method"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/base/jsontext"
@@ -113,7 +114,7 @@ func (s *strand) pace(result *resumption, describe func() string) {
 func comparing[M, A any](s *strand, build func(actor.Reply[A]) M) func(actor.Reply[A]) M {
 	return func(r actor.Reply[A]) M {
 		m := build(r)
-		s.series.request = digest(m)
+		s.series.request = digest(method.Argument(m))
 		return m
 	}
 }

@@ -19,6 +19,9 @@ type Message interface{ Describe(d *Description) }
 
 type viewer interface{ View() string }
 
+// Pair holds the two arguments of a message from actor.With. Its description consists of theirs.
+type Pair struct{ Value, Argument any }
+
 // Supports reports whether a message can describe itself.
 func Supports(message any) bool {
 	switch message.(type) {
@@ -60,6 +63,9 @@ func (d *Description) Include(message any) {
 	switch m := message.(type) {
 	case Message:
 		m.Describe(d)
+	case Pair:
+		d.Include(m.Value)
+		d.Include(m.Argument)
 	case viewer:
 		d.beginClause()
 		d.text = append(d.text, prose.Truncate(m.View(), 2*d.Limit)...)
