@@ -40,20 +40,44 @@ func TestStrictActorsChecksTheSourceOfAProgram(t *testing.T) {
 	flags := " echo --time-limit 1 --seed 1 --quiet --bin "
 	for _, command := range []string{"sim", "sim --seeds 3"} {
 		text := run(1, command+flags+sleeper+" --strict-actors")
-		if !strings.Contains(text, "Violations of the rules for actors") || !strings.Contains(text, "main.go:20:") || strings.Contains(text, "check actors") {
+		if !strings.Contains(text, "Violations of the rules for actors") || !strings.Contains(text, "main.go:20:") {
 			t.Errorf("%s --strict-actors:\n%s", command, text)
 		}
 	}
 	if text := run(1, "bench --vary latency=0,1 --seeds 1"+flags+sleeper+" --strict-actors"); !strings.Contains(text, "an actor broke a rule: eddyvet") {
 		t.Errorf("want eddyvet to report that an actor broke a rule, got:\n%s", text)
 	}
-	if text := run(0, "sim"+flags+sleeper); strings.Contains(text, "--strict-actors") {
-		t.Errorf("a valid run suggests the flag:\n%s", text)
+	if text := run(0, "sim"+flags+sleeper); strings.Contains(text, "main.go:20:") {
+		t.Errorf("a valid run has checked the source:\n%s", text)
 	}
-	for _, command := range []string{"sim", "sim --seeds 3 --no-shrink"} {
-		text := run(1, command+flags+"BIN --rate 50 --availability total -- panicking")
-		if _, step, _ := strings.Cut(text, "check actors"); !strings.Contains(step, " --strict-actors ") {
-			t.Errorf("%s does not suggest the flag after a failure:\n%s", command, text)
+}
+
+func TestMistakesInTheSourceBeginTheReport(t *testing.T) {
+	t.Parallel()
+	run := ownShell(t)
+	bin := " --quiet --bin '" + filepath.Join(filepath.Dir(ownNode(t)), "mistaken") + "'"
+	const short = " --node-count 1 --time-limit 1 --rate 20 --seed 1"
+	const position = "main.go:14:"
+
+	for _, c := range []struct {
+		command string
+		status  int
+		named   int
+	}{
+		{"sim unique-ids" + short + bin, 1, 1},
+		{"trace", 0, 1},
+		{"check store/latest", 1, 1},
+		{"sim unique-ids --seeds 3" + short + bin, 1, 1},
+		{"test unique-ids --engine builtin" + short + bin, 1, 1},
+		{"glomers --only 1 --seeds 0" + bin, 0, 1},
+		{"sim echo" + short + bin, 0, 0},
+		{"sim unique-ids --no-actor-checks" + short + bin, 1, 0},
+	} {
+		text := run(c.status, c.command)
+		lines := strings.SplitAfter(text, "\n")
+		top := strings.Join(lines[:min(len(lines), 10)], "")
+		if strings.Count(top, position) != c.named || strings.Count(text, position) != c.named {
+			t.Errorf("%s: want %s %d times, in the first ten lines:\n%s", c.command, position, c.named, text)
 		}
 	}
 }

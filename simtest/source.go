@@ -47,6 +47,11 @@ func (c *Cluster) checkSharing() error {
 // the cause.
 func (c *Cluster) logSource(t testing.TB) {
 	t.Helper()
+	if c.Program != "" && !c.options(firstSeed).NoActorChecks && !isFuzzWorker() {
+		if text := (vet.Program{Dir: c.Program}).Result().Text(); text != "" {
+			t.Log(text)
+		}
+	}
 	if !c.checksSource() {
 		return
 	}

@@ -112,6 +112,7 @@ func (c *earlierCheck) addTo(out *testbench.Outcome) {
 	}
 
 	results.Net = c.results.Net
+	results.Mistakes = c.results.Mistakes
 	results.WithoutPauses = c.results.WithoutPauses
 	results.Untested = withoutRepeats(slices.Concat(c.results.Untested, results.Untested))
 	out.NoteSharedVariable(c.results.SharedVariable)

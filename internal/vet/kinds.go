@@ -32,6 +32,7 @@ const (
 var kinds = []kind{
 	{name: "globals", reason: oneProcess, isSuspect: true, sharesVariable: true},
 	{name: "service", reason: oneProcess, isSuspect: true, sharesVariable: true, onlyInProcess: true},
+	{name: "methods"},
 	{name: "goroutine", reason: "time does not wait for goroutines", isSuspect: true, onlyInProcess: true},
 	{name: "stdout", reason: "standard output does not carry the messages", onlyInProcess: true},
 	{name: "clock", reason: "time does not follow the wall clock", isSuspect: true},

@@ -12,7 +12,7 @@ import (
 	"eddy/internal/base/prose"
 )
 
-// Result is the result of checking the running program.
+// Result is the result of checking a program.
 type Result struct {
 	Dir      string // the directory of its main package
 	Findings []Finding
@@ -65,10 +65,20 @@ func (r Result) SharedVariable() string {
 // Doubt returns a clause for the line of a verdict, or "" if no finding can change that. It also returns "" if the
 // nodes share a variable, because there is then no verdict to doubt.
 func (r Result) Doubt() string {
-	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() && !all[0].kind().sharesVariable {
-		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
+	all := r.sorted()
+	i := slices.IndexFunc(all, func(f Finding) bool { return f.kind().isSerious() })
+	if i < 0 || all[i].kind().sharesVariable {
+		return ""
 	}
-	return ""
+	return "this may be wrong, because " + all[i].Position() + " breaks a rule for actors"
+}
+
+// Sentences returns one sentence for the findings of each remedy, with the most serious first.
+func (r Result) Sentences() (sentences []string) {
+	for _, group := range byRemedy(r.sorted()) {
+		sentences = append(sentences, describe(group)+".")
+	}
+	return sentences
 }
 
 // Suspects names the lines that can make a run irreproducible. It returns "" if there are none.

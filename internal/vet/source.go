@@ -70,7 +70,7 @@ func (src *Source) List(args ...string) error {
 	}
 
 	if !hasActors {
-		return errors.New("the program is not built on Eddy's package actor")
+		return ErrNoActors
 	}
 	return nil
 }

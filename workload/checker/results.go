@@ -11,7 +11,7 @@ import (
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
 // keys for plots. Eddy's own keys are omitted if empty: latencies, problems, later-problems, witnesses, overloads,
-// failures, allowed, shared-variable, unjudged, stricter-than-maelstrom, untested, without-pauses and cause.
+// failures, allowed, shared-variable, unjudged, stricter-than-maelstrom, untested, without-pauses, mistakes and cause.
 type Results struct {
 	// Valid is the verdict without the failures that only Eddy counts. Use [Results.Verdict] to decide whether the run
 	// has passed.
@@ -62,6 +62,10 @@ type Results struct {
 	// WithoutPauses is set if a simulated run with pauses of goroutines has missed a target. It holds the metrics of
 	// the targets in a second run of the seed without pauses, which decide whether the targets are met.
 	WithoutPauses []Metric `json:"without-pauses,omitempty"`
+
+	// Mistakes has a sentence for each mistake that eddyvet or the runtime has found in the code of a failed run's
+	// nodes. They do not affect the verdict.
+	Mistakes []string `json:"mistakes,omitempty"`
 
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`

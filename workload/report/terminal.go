@@ -16,17 +16,19 @@ import (
 
 	"eddy/internal/base/lazy"
 	"eddy/internal/base/prose"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/logformat/overload"
 	"eddy/internal/workloadkit/caveat"
 	"eddy/workload/checker"
 )
 
-// Terminal writes the report of a run: any overload, the verdict, the runtime events of actors, a table of metrics,
-// warnings, the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an
-// error only if writing to w fails.
+// Terminal writes the report of a run: any mistakes in the nodes' code, any overload, the verdict, the runtime events
+// of actors, a table of metrics, warnings, the evidence for any failure, the run's directory, and the verdict again as
+// the last line. It returns an error only if writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	r = r.Regrouped()
 	p := newPage(w)
+	p.mistakes(mistake.Merge(meta.Actors, r.Mistakes))
 	storedBusy, warnings := caveat.CutBusy(meta.Warnings) // A stored run has only its warnings.
 	if busy := cmp.Or(meta.Busy, storedBusy); busy != "" {
 		p.Paragraph(p.doubt(caveat.BusyTitle)+": ", caveat.BusyTitle+": ", busy, "")
@@ -116,6 +118,7 @@ func (p *Page) strictFindings(r checker.Results) {
 // CouldNotRun writes the report of a run that produced no results, and gives the reason.
 func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 	p := newPage(w)
+	p.mistakes(mistake.Merge(meta.Actors, nil))
 	p.overload(nil, meta.Actors)
 	for i, line := range strings.Split(reason.Error(), "\n") {
 		if i == 0 {
@@ -241,10 +244,11 @@ func (p *Page) verdictLine(r checker.Results) {
 	p.Line(verdict + ": " + Reasons(r) + beyond(r) + p.reservation(r))
 }
 
-// Conclusion writes the verdict of a finished run and its cause, in the words of the full report. If there is no cause,
-// it writes the report's first problem instead. It returns an error only if writing to w fails.
+// Conclusion writes the mistakes, the verdict and the cause of a finished run, in the words of the full report. If
+// there is no cause, it writes the report's first problem instead. It returns an error only if writing to w fails.
 func Conclusion(w io.Writer, r checker.Results) error {
 	p := newPage(w)
+	p.mistakes(r.Mistakes)
 	p.verdictLine(r)
 	if r.Cause != "" {
 		p.Paragraph(p.strong("cause")+": ", "cause: ", r.Cause, "  ")
@@ -294,8 +298,21 @@ func (p *Page) verdict(v checker.Verdict, text string) string {
 	return p.Bad(text)
 }
 
+// mistakes writes the section about mistakes in the nodes' code. It precedes the verdict, because all that follows may
+// be only their symptom.
+func (p *Page) mistakes(sentences []string) {
+	if len(sentences) == 0 {
+		return
+	}
+
+	for _, text := range mistake.Shown(sentences) {
+		p.Paragraph(p.doubt(mistake.Label)+": ", mistake.Label+": ", text, "")
+	}
+	p.section()
+}
+
 func (p *Page) actors(sentences []string) {
-	sentences = slices.DeleteFunc(slices.Clone(sentences), overload.IsWait)
+	sentences = slices.DeleteFunc(mistake.Without(sentences), overload.IsWait)
 	if len(sentences) == 0 {
 		return
 	}

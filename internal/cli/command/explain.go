@@ -11,14 +11,12 @@ import (
 	"eddy/internal/cli/nodeflags"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/progress"
-	"eddy/internal/cli/vet"
 	"eddy/internal/explain"
 	"eddy/internal/explain/again"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
-	"eddy/workload/report"
 )
 
 // ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation. Ctrl-C ends the
@@ -32,15 +30,6 @@ func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
 // explainRunContext is like [ExplainRun], but ends the search when ctx is done.
 func explainRunContext(ctx context.Context, s sim.Simulation, out *testbench.Outcome) {
 	again.Run(ctx, s, out, followCommands)
-}
-
-// SuggestStrictActors adds that flag to the report of a failed simulation of programs with actors, whose rules nothing
-// checks without it.
-func SuggestStrictActors(s sim.Simulation, out *testbench.Outcome) {
-	if again.NeedsCause(out) && !s.Options.StrictActors && vet.Applies(s) {
-		step := report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")}
-		out.Meta.Next = append(out.Meta.Next, step)
-	}
 }
 
 // HadNoActors reports whether the programs of a traced simulation have served requests without actors. A program that

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mattn/go-isatty"
@@ -18,6 +19,7 @@ import (
 	"eddy/internal/cli/workers"
 	"eddy/internal/engine"
 	"eddy/internal/explain/again"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/stored"
 	"eddy/testbench"
 	"eddy/workload/checker"
@@ -33,6 +35,8 @@ type Outputs struct {
 	Quiet   bool
 	Reports io.Writer // the writer returned by [outfile.Prepare]; nil means standard output
 	Source  *vet.Own  // the check of the program's source; may be nil
+
+	Programs *vet.Programs // the check of the source of --bin, which follows a failed run; may be nil
 }
 
 // Declare declares the flags.
@@ -50,7 +54,7 @@ func (to *Outputs) Declare(flags *pflag.FlagSet) {
 func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	StoreError(outcome)
 	warnOfStormFiles(outcome)
-	to.NoteDoubt(outcome)
+	to.NoteSource(outcome)
 
 	if outcome.Err != nil {
 		to.Source.PrintOffer(to.Out(), false)
@@ -79,16 +83,31 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	return to.Keep(StatusError(status), outcome.Results)
 }
 
-// NoteDoubt prints what the check of the source has found, and adds any doubt to the results and their file.
-func (to Outputs) NoteDoubt(out *testbench.Outcome) {
+// NoteSource prints what the check of the running program's source has found, and adds any doubt to the results and
+// their file. If the run has failed, it also adds the mistakes in the nodes' code.
+func (to Outputs) NoteSource(out *testbench.Outcome) {
 	doubt := to.Source.PrintFindings(to.Out())
-	if doubt == "" {
+	if doubt != "" {
+		out.Results.Doubt = doubt
+	}
+	if out.Err != nil {
 		return
 	}
 
-	out.Results.Doubt = doubt
-	if out.Meta.Dir != "" && out.Err == nil {
-		_ = report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), out.Results) // The report has it too.
+	known := len(out.Results.Mistakes)
+	var printed []string // Only the file gets these, or the report would repeat them.
+	hasFailed := out.ExitStatus() != 0 || report.MissedTargets(out.Results, out.Meta) > 0
+	if hasFailed && !out.Interrupted {
+		to.Programs.Note(out)
+		out.Results.Mistakes = mistake.Merge(out.Meta.Actors, out.Results.Mistakes)
+		printed = to.Source.Mistakes()
+	}
+
+	results := out.Results
+	results.Mistakes = slices.Concat(results.Mistakes, printed)
+	hasChanged := doubt != "" || len(results.Mistakes) > known
+	if hasChanged && out.Meta.Dir != "" {
+		_ = report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), results) // The report has it too.
 	}
 }
 

@@ -50,6 +50,9 @@ type glomersCommand struct {
 	seedsGiven bool
 	log        bool  // show the output of Maelstrom
 	recordErr  error // why a simulation could not be recorded
+
+	sources   map[string]*vet.Programs // the checks of the source, by the value of --bin
+	unchecked bool                     // --no-actor-checks is set
 }
 
 // Command returns the command eddy glomers.
@@ -133,7 +136,8 @@ func (c *glomersCommand) passFlags(flags *pflag.FlagSet) error {
 		c.passed = append(c.passed, "--wasm")
 	}
 
-	if unchecked, _ := flags.GetBool("no-actor-checks"); unchecked && c.simulated() {
+	c.unchecked, _ = flags.GetBool("no-actor-checks")
+	if c.unchecked && c.simulated() {
 		c.passed = append(c.passed, "--no-actor-checks")
 	}
 	if lenient, _ := flags.GetBool("lenient"); lenient {
@@ -215,6 +219,7 @@ func (c *glomersCommand) runAll(
 ) (rows []challenges.Row, status int) {
 	shown := progress.New(c.to.Quiet)
 	rows = []challenges.Row{} // JSON needs a list, even if it is empty.
+	c.sources = make(map[string]*vet.Programs)
 
 	var run *sharedRun
 	for i, a := range attempts {
@@ -222,6 +227,8 @@ func (c *glomersCommand) runAll(
 		sharesRun := i > 0 && c.simulated() && a.hasFlagsOf(attempts[i-1])
 		if !sharesRun {
 			run = &sharedRun{outcome: c.runChallenge(a, on, interrupts)}
+			shown.Clear()
+			c.noteSource(a, &run.outcome)
 		}
 		row, isInterrupted := c.rowOf(a, run, interrupts)
 		shown.Clear()
@@ -236,6 +243,28 @@ func (c *glomersCommand) runAll(
 		}
 	}
 	return rows, status
+}
+
+// noteSource adds the mistakes in the source of the user's program to an outcome, unless the run has passed and an
+// earlier row has them. For nodes in this process, it does so only after a failure, because the summary has them too.
+func (c *glomersCommand) noteSource(a attempt, out *testbench.Outcome) {
+	if out.Err != nil || out.Interrupted || c.unchecked {
+		return
+	}
+
+	hasFailed := challenges.Of(a.Challenge.Challenge, a.Workload, out).Status != 0
+	if hasFailed && c.sharesProcess(a) && out.Results.SharedVariable == "" {
+		out.Results.Mistakes = c.to.Source.Mistakes()
+	}
+
+	source, isChecked := c.sources[a.options.Bin]
+	if !isChecked {
+		source = vet.NewPrograms(&a.options, c.to.Quiet)
+		c.sources[a.options.Bin] = source
+	}
+	if hasFailed || !isChecked {
+		source.Note(out)
+	}
 }
 
 // summarise prints the text below the table, and writes the file of --json.

@@ -163,7 +163,7 @@ func (c *Search) reportOrder(s sim.Simulation, order testbench.Order, failure st
 
 	outcome := c.runForFiles(smallest)
 	command.ExplainRun(smallest, &outcome)
-	err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source}).Finish(&outcome)
+	err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source, Programs: c.To.Programs}).Finish(&outcome)
 	fmt.Fprintf(c.To.Out(), "\nThe run fails (%s)%s. Smallest failing run found in %d attempts:\n  %s\n",
 		failure, again.Decisions(smallest), tries, smallest.Command())
 	return err

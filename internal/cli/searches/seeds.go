@@ -26,6 +26,7 @@ import (
 	"eddy/internal/findings/goroutines"
 	"eddy/internal/findings/margin"
 	"eddy/internal/findings/nondeterminism"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/sweeps"
 	"eddy/internal/sweeps/ranking"
 	"eddy/internal/workloadkit/caveat"
@@ -87,10 +88,36 @@ func printOverloaded(to io.Writer, r *sweeps.Result) {
 		"overloaded", len(runs), len(r.All), worst.Seed, report.Plural(rejected(worst), "request", "requests"))
 }
 
+// printMistakes prints the mistakes in the nodes' code for a sweep without failures: those that the runtime has logged
+// in the first run that has any and, if a target was missed, those in the source of --bin.
+func (c *Search) printMistakes(r *sweeps.Result) {
+	var found testbench.Outcome
+	for _, v := range r.All {
+		if slices.ContainsFunc(v.Actors, mistake.IsSentence) {
+			found.Meta.Actors = v.Actors
+			break
+		}
+	}
+	if len(r.Missed) > 0 && !r.Interrupted {
+		c.To.Programs.Note(&found)
+	}
+
+	for _, text := range mistake.Shown(mistake.Merge(found.Meta.Actors, found.Results.Mistakes)) {
+		fmt.Fprintf(c.To.Out(), "  %-15s %s\n", mistake.Label, report.OneLine(text))
+	}
+	command.Warn(found.Meta.Warnings)
+}
+
 // printActorEvents prints the number of runs in which actors panicked, restarted or rejected messages. It describes the
 // first of the runs with the most kinds of such events.
 func printActorEvents(to io.Writer, r *sweeps.Result) {
-	runs := slices.DeleteFunc(slices.Clone(r.All), func(v sweeps.Verdict) bool { return len(v.Actors) == 0 })
+	var runs []sweeps.Verdict
+	for _, v := range r.All {
+		v.Actors = mistake.Without(v.Actors)
+		if len(v.Actors) > 0 {
+			runs = append(runs, v)
+		}
+	}
 	if len(runs) == 0 {
 		return
 	}
@@ -408,6 +435,7 @@ func (c *Search) report(b sweeps.Sweep, r *sweeps.Result) (why map[uint64]string
 	why = map[uint64]string{}
 	out := c.To.Out()
 	if len(r.Failures) == 0 {
+		c.printMistakes(r)
 		printOverloaded(out, r)
 		printActorEvents(out, r)
 		printRanges(out, r)
@@ -487,9 +515,8 @@ func (c *Search) reportFailure(s sim.Simulation, f *sweeps.Verdict, index int, w
 		}
 	}
 
-	c.To.NoteDoubt(&outcome)
+	c.To.NoteSource(&outcome)
 	if index == 0 {
-		command.SuggestStrictActors(s, &outcome)
 		// Without a Source, the report leaves the offer of --bin to the summary.
 		err := command.Outputs{Reports: c.To.Reports}.Finish(&outcome)
 		if err != nil && outcome.ExitStatus() == 0 {

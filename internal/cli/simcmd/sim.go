@@ -118,6 +118,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 			return vet.WithBin(redact.Args(command.WithSeed(meta.Flags, o.Seed)), dir, o.Workload, nodeArgs)
 		})
 	}
+	c.to.Programs = vet.ProgramsOf(made, c.to.Quiet)
 	made.Actors.Suspects = c.to.Source.Suspects
 	c.many.Challenge = c.task.Challenge
 	c.many.To = c.to
@@ -389,7 +390,6 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	}
 	s.RemeasureTargets(&outcome, end)
 	command.Conclude(ctx, s, &outcome, c.to, end)
-	command.SuggestStrictActors(s, &outcome)
 	command.SuggestJitter(&outcome)
 
 	shown.Clear()

@@ -24,6 +24,7 @@ import (
 	"eddy/internal/cli/outfile"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/runsize"
+	"eddy/internal/cli/vet"
 	"eddy/internal/cli/workers"
 	"eddy/internal/engine"
 	"eddy/internal/engine/programs"
@@ -154,6 +155,7 @@ func (p *plan) warn(warnings []string) {
 func (c *testCommand) resolveNodes(flags *pflag.FlagSet, p *plan) (err error) {
 	o := &c.options
 	p.bin = o.Bin
+	c.to.Programs = vet.NewPrograms(o, c.to.Quiet)
 	p.nodes, err = c.resolveProgram(flags, p.nodeArgs)
 	if err != nil {
 		return err

@@ -59,6 +59,14 @@ func (c *Own) PrintFindings(to io.Writer) (doubt string) {
 	return result.Doubt()
 }
 
+// Mistakes waits for the check, and returns a sentence for each of its findings.
+func (c *Own) Mistakes() []string {
+	if c == nil {
+		return nil
+	}
+	return vet.Wait().Sentences()
+}
+
 // SharedVariable waits for the check, and returns the position of a line that writes a variable which the nodes share,
 // or "".
 func (c *Own) SharedVariable() string {

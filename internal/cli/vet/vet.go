@@ -3,8 +3,6 @@
 package vet
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -18,14 +16,6 @@ import (
 	"eddy/workload/checker"
 )
 
-// Applies reports whether one of a simulation's programs is a Go package with actors.
-func Applies(s sim.Simulation) bool {
-	return slices.ContainsFunc(programs.Paths(s.Options.Bin), func(path string) bool {
-		_, err := sourceOf(s, path)
-		return err == nil
-	})
-}
-
 // Check returns what eddyvet finds in the programs of a simulation with --strict-actors, and a warning for each program
 // that it cannot check.
 func Check(s sim.Simulation) (found []checker.Problem, warnings []string) {
@@ -36,15 +26,17 @@ func Check(s sim.Simulation) (found []checker.Problem, warnings []string) {
 
 	paths := slices.Sorted(slices.Values(programs.Paths(s.Options.Bin)))
 	for _, path := range slices.Compact(paths) {
-		src, err := sourceOf(s, path)
-		if err == nil {
-			found, err = appendFindings(found, src)
-		}
+		findings, err := vet.Program{Dir: path, WASM: hasWASM(s), Checkout: checkout}.Check()
 		if err != nil {
 			warnings = append(warnings, fmt.Sprintf("--strict-actors cannot check %s with eddyvet: %v.", path, err))
 		}
+		for _, f := range findings {
+			found = append(found, checker.Problem{Kind: "eddyvet", Text: f.Position() + ": " + f.Message})
+		}
 	}
-	return found, warnings
+
+	slices.SortFunc(found, func(a, b checker.Problem) int { return strings.Compare(a.Text, b.Text) })
+	return slices.CompactFunc(found, func(a, b checker.Problem) bool { return a.Text == b.Text }), warnings
 }
 
 // announce says what the command is waiting for, unless the timer is stopped soon.
@@ -54,38 +46,13 @@ func announce() *time.Timer {
 	})
 }
 
-func sourceOf(s sim.Simulation, path string) (*vet.Source, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() {
-		return nil, errors.New("it needs the source, so give --bin the directory of a Go package")
-	}
-
-	src := &vet.Source{Dir: path}
-	if loaded, _ := s.Programs.(programs.Programs); loaded.HaveWASM() {
-		src.Env = []string{"GOOS=wasip1", "GOARCH=wasm"}
-	}
-
-	// The directory is a main package, or else has exactly one below it.
-	if name, _ := src.Go("list", "-e", "-f", "{{.Name}}", "."); string(bytes.TrimSpace(name)) == "main" {
-		return src, src.List(".")
-	}
-	return src, src.List("./...")
+func hasWASM(s sim.Simulation) bool {
+	loaded, _ := s.Programs.(programs.Programs)
+	return loaded.HaveWASM()
 }
 
-// appendFindings appends eddyvet's findings to a list.
-func appendFindings(found []checker.Problem, src *vet.Source) ([]checker.Problem, error) {
+// checkout returns the clone of Eddy from which this program was built, or "".
+func checkout() string {
 	own, _ := scaffold.FindSource("")
-	tool, err := src.BuildTool(own.Checkout)
-	if err != nil {
-		return found, err
-	}
-
-	findings, err := src.Findings(tool)
-	for _, f := range findings {
-		if !f.OnlyInProcess() {
-			found = append(found, checker.Problem{Kind: "eddyvet", Text: f.Position() + ": " + f.Message})
-		}
-	}
-
-	slices.SortFunc(found, func(a, b checker.Problem) int { return strings.Compare(a.Text, b.Text) })
-	return slices.CompactFunc(found, func(a, b checker.Problem) bool { return a.Text == b.Text }), err
+	return own.Checkout
 }

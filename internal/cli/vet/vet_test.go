@@ -72,7 +72,7 @@ func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
 	}
 	for _, bin := range []string{workspace, filepath.Join(workspace, "cmd", "node"), replaced, replaced + "," + replaced} {
 		found, warnings := Check(strictly(bin))
-		if len(found) != 1 || warnings != nil || !Applies(strictly(bin)) {
+		if len(found) != 1 || warnings != nil {
 			t.Fatalf("%s: found %v, with the warnings %q", bin, found, warnings)
 		}
 		if p := found[0]; !p.BreaksActorRule() || !strings.Contains(p.Text, "handlers.go:11:") || !strings.Contains(p.Text, "time.Sleep blocks") {
@@ -117,8 +117,29 @@ func TestFindingsAboutASharedProcessDoNotFailAProgram(t *testing.T) {
 func TestAProgramThatCannotBeCheckedGetsAWarning(t *testing.T) {
 	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.27.0\n", "main.go": "package main\nfunc main() {}\n"})
 	for bin, want := range map[string]string{plain: "not built on Eddy's package actor", filepath.Join(plain, "main.go"): "it needs the source"} {
-		if found, warnings := Check(strictly(bin)); found != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) || Applies(strictly(bin)) {
+		if found, warnings := Check(strictly(bin)); found != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) {
 			t.Errorf("%s: found %v, with the warnings %q", bin, found, warnings)
+		}
+	}
+}
+
+func TestWithoutANetworkTheReportSaysThatTheSourceWasNotChecked(t *testing.T) {
+	testscale.CheckOnly(t) // It runs the go command.
+	eddy := project(t, map[string]string{
+		"go.mod":             "module " + modpath.Module + "\ngo 1.27.0\n",
+		"actor/actor.go":     "package actor\n",
+		"node/main.go":       "package main\nimport _ \"" + modpath.Actor + "\"\nfunc main() {}\n",
+		"cmd/eddyvet/go.mod": "module eddyvet\ngo 1.27.0\nrequire example.org/missing v1.0.0\n",
+		"cmd/eddyvet/own.go": "package main\nimport _ \"example.org/missing\"\nfunc main() {}\n",
+		"plain/main.go":      "package main\nfunc main() {}\n",
+	})
+	t.Setenv("GOPROXY", "off")
+
+	for name, want := range map[string]int{"node": 1, "plain": 0} {
+		var out testbench.Outcome
+		NewPrograms(&testbench.Options{Bin: filepath.Join(eddy, name)}, true).Note(&out)
+		if got := strings.Count(strings.Join(out.Meta.Warnings, "\n"), "The source was not checked"); got != want {
+			t.Errorf("%s: got the warnings %q, want %d about the source", name, out.Meta.Warnings, want)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"eddy/internal/base/prose"
 	"eddy/internal/base/setting"
 	"eddy/internal/findings/margin"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -28,6 +29,8 @@ type Row struct {
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
 	Warnings  []string           `json:"warnings,omitempty"` // the warnings of the full report
+	// Mistakes lists the mistakes that eddyvet or the runtime has found in the nodes' code.
+	Mistakes []string `json:"mistakes,omitempty"`
 	// Caveats holds the clauses that qualify the verdict; see package [caveat].
 	Caveats []string `json:"caveats,omitempty"`
 	// Errors lists the error replies of a user's program or of a failed run, by code.
@@ -113,6 +116,7 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 		row.Cause = oneLine(missedTargets(c, o) + " " + cause)
 	}
 
+	row.Mistakes = mistake.Merge(o.Meta.Actors, o.Results.Mistakes)
 	row.Warnings = warningsOf(c, o)
 	if row.Status != 0 || o.Options.Bin != "" {
 		row.Errors = o.Meta.Errors

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/base/setting"
 	"eddy/internal/findings/margin"
 	"eddy/internal/findings/withheld"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/workloadkit/caveat"
 	"eddy/testbench"
 	"eddy/workload"
@@ -100,7 +101,7 @@ func inUnit(t report.Target, value float64) string {
 // warningsOf returns the warnings of the full report. Several challenges may share a run, which then has no targets of
 // its own.
 func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
-	warnings := slices.Concat(o.Meta.Actors, o.Meta.Warnings)
+	warnings := slices.Concat(mistake.Without(o.Meta.Actors), o.Meta.Warnings)
 	if o.Meta.Busy != "" {
 		warnings = slices.Insert(warnings, 0, caveat.BusyWarning(o.Meta.Busy))
 	}
@@ -163,6 +164,7 @@ func (r *Row) details(findings []string, evidence string) (notes []note) {
 	if more := len(findings) - findingsShownMax; more > 0 {
 		findings = append(findings[:findingsShownMax], fmt.Sprintf("and %d more, which --json lists", more))
 	}
+	add(mistake.Label, mistake.Shown(r.Mistakes)...)
 	if slices.Contains(r.Caveats, caveat.Overlooked) { // A busy machine has a warning, which gives the details.
 		add("caveat", caveat.Overlooked+".")
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"eddy/internal/logformat/crash"
 	"eddy/internal/logformat/loggap"
 	"eddy/internal/logformat/logline"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/logformat/overload"
 	"eddy/internal/stored/loggroup"
 	"eddy/workload/report"
@@ -30,6 +32,8 @@ type Warnings struct {
 	counted loggroup.Groups // the events that a [Log] may count too
 	blocked loggroup.Groups // the handlers that have not responded
 	others  loggroup.Groups
+
+	mistakes map[string][]string // the sorted nodes that have logged each text; see package mistake
 }
 
 // kindsMax exceeds the number of kinds that the runtime has. It bounds the report of a log that imitates the runtime.
@@ -50,6 +54,11 @@ func (w *Warnings) Add(node string, line []byte) {
 		return
 	}
 
+	if kind == mistake.Event {
+		w.addMistake(node, prose.ShortLine(errorIn(line)))
+		return
+	}
+
 	groups := &w.others
 	switch actor.RecordKind(kind) {
 	case actor.RecordPanic, actor.RecordRestart, actor.RecordRejected:
@@ -67,6 +76,18 @@ func (w *Warnings) Add(node string, line []byte) {
 	groups.Add(level, []byte(kind), loggroup.OnNode(node), func(example *loggroup.Example) {
 		example.Text = prose.ShortLine(event + detailsOf(line))
 	})
+}
+
+func (w *Warnings) addMistake(node, text string) {
+	if w.mistakes == nil {
+		w.mistakes = make(map[string][]string)
+	}
+
+	nodes := w.mistakes[text]
+	i, isKnown := slices.BinarySearch(nodes, node)
+	if !isKnown && (nodes != nil || len(w.mistakes) < kindsMax) {
+		w.mistakes[text] = slices.Insert(nodes, i, node)
+	}
 }
 
 // fieldText returns the string in the field of a line that has the given name for [logline.Canonical].
@@ -123,18 +144,28 @@ func (w *Warnings) DropCounted() { w.counted = loggroup.Groups{} }
 // DropBlocked removes the warning about blocked handlers, for a run whose results have them.
 func (w *Warnings) DropBlocked() { w.blocked = loggroup.Groups{} }
 
-// Lines returns a sentence for each kind.
+// Lines returns a sentence for each mistake, and then one for each other kind.
 func (w *Warnings) Lines() (lines []string) {
+	for _, text := range slices.Sorted(maps.Keys(w.mistakes)) {
+		nodes := w.mistakes[text]
+		lines = append(lines, report.OneLine(mistake.Sentence(andOthers(nodes[0], len(nodes)-1), text)))
+	}
+
 	kinds := slices.Concat(w.counted.Kinds(), w.blocked.Kinds(), w.others.Kinds())
 	slices.SortFunc(kinds, func(a, b *loggroup.Kind) int { return cmp.Compare(a.Examples[0].Text, b.Examples[0].Text) })
 
 	for _, kind := range kinds[:min(len(kinds), kindsMax)] {
 		example := kind.Examples[0]
-		where := example.Node
-		if others := len(kind.Nodes()) - 1; others > 0 {
-			where += " and " + report.Plural(others, "other node", "other nodes")
-		}
+		where := andOthers(example.Node, len(kind.Nodes())-1)
 		lines = append(lines, report.OneLine(fmt.Sprintf("The runtime warned on %s: %s.", where, example.Text)))
 	}
 	return lines
+}
+
+// andOthers names a node, and counts the others if there are any.
+func andOthers(node string, others int) string {
+	if others == 0 {
+		return node
+	}
+	return node + " and " + report.Plural(others, "other node", "other nodes")
 }

@@ -1,0 +1,82 @@
+package vet
+
+import (
+	"slices"
+	"strings"
+
+	"eddy/internal/engine/programs"
+	"eddy/internal/logformat/mistake"
+	"eddy/internal/vet"
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+)
+
+// Programs checks the source of the programs of --bin when its findings are first needed. They change no verdict. A nil
+// Programs checks nothing.
+type Programs struct {
+	unchecked []string // the paths of the programs
+	wasm      bool
+	quiet     bool
+
+	found    vet.Result
+	warnings []string // one for each program that could not be checked
+}
+
+// NewPrograms returns the check of the programs in the options, or nil if the options disable it.
+func NewPrograms(o *testbench.Options, quiet bool) *Programs {
+	if o.NoActorChecks {
+		return nil
+	}
+	paths := slices.Sorted(slices.Values(programs.Paths(o.Bin)))
+	return &Programs{unchecked: slices.Compact(paths), quiet: quiet}
+}
+
+// ProgramsOf is like [NewPrograms], for a simulation. It returns nil with --strict-actors, for which there is [Check].
+func ProgramsOf(s sim.Simulation, quiet bool) *Programs {
+	p := NewPrograms(&s.Options, quiet)
+	if p == nil || s.Options.StrictActors {
+		return nil
+	}
+	p.wasm = hasWASM(s)
+	return p
+}
+
+// Note adds the findings to the mistakes of an outcome, and a warning for each program that could not be checked.
+func (p *Programs) Note(out *testbench.Outcome) {
+	if p == nil {
+		return
+	}
+	p.check()
+
+	found := p.found
+	if slices.ContainsFunc(out.Meta.Actors, isLoggedSharedState) {
+		found.Findings = slices.DeleteFunc(slices.Clone(found.Findings), isSharedState)
+	}
+	out.Results.Mistakes = slices.Concat(out.Results.Mistakes, found.Sentences())
+	out.Meta.Warnings = slices.Concat(out.Meta.Warnings, p.warnings)
+}
+
+// Both the runtime and eddyvet notice a constructor that gives several actors the same state.
+func isLoggedSharedState(text string) bool {
+	return mistake.IsSentence(text) && strings.Contains(text, "same state")
+}
+
+func isSharedState(f vet.Finding) bool {
+	return strings.HasPrefix(f.Message, "the constructor for actor.Own returns a state that is created outside it")
+}
+
+// check checks the programs that have not been checked yet.
+func (p *Programs) check() {
+	if !p.quiet {
+		defer announce().Stop()
+	}
+
+	for _, path := range p.unchecked {
+		result := vet.Program{Dir: path, WASM: p.wasm, Checkout: checkout}.Result()
+		p.found.Findings = append(p.found.Findings, result.Findings...)
+		if warning := strings.TrimSpace(result.Text()); result.Skipped != "" && !slices.Contains(p.warnings, warning) {
+			p.warnings = append(p.warnings, warning)
+		}
+	}
+	p.unchecked = nil
+}
