@@ -126,6 +126,7 @@
 //	node.go          what the actors share
 //	request.go       a request as an actor sees it; reply.go sends its reply
 //	writer.go        the actor stdout
+//	mistakes*.go     the warnings about mistakes in the program
 //	signals.go       how actors report to the admitter and the ledger
 //
 // # The path of an exit

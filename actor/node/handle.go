@@ -28,7 +28,7 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
 
 	typed := &typedRoute[Q, R, M]{shape: shape.With(n.anyForm), to: []actor.Ref[M]{to}, wrap: wrap}
-	r := newRoute(typ, reflect.TypeFor[Q](), typed)
+	r := n.newRoute(typ, reflect.TypeFor[Q](), reflect.TypeFor[R](), reflect.TypeFor[M](), typed)
 	r.addReceiver(to, to.Path())
 	n.declared.routes.add(r)
 }
@@ -50,7 +50,7 @@ func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q
 	}
 
 	typed := &typedRoute[Q, R, M]{shape: shape.With(n.anyForm), to: to, key: key, wrap: wrap}
-	r := newRoute(typ, reflect.TypeFor[Q](), typed)
+	r := n.newRoute(typ, reflect.TypeFor[Q](), reflect.TypeFor[R](), reflect.TypeFor[M](), typed)
 	for _, shard := range to {
 		r.addReceiver(shard, shard.Path())
 	}
@@ -83,15 +83,18 @@ type route struct {
 	body      reflect.Type // the type of a request's fields
 	typed     routeSteps
 	quota     *admission.Quota // counts its requests in the ledger; set by the admitter
+	watch     *replyWatch      // nil unless the route leads to a method
 
 	// These lists have an element for each shard, or only one.
 	receivers []*kernel.Actor
 	paths     []string
 }
 
-// newRoute returns a route that has no receivers yet.
-func newRoute(typ string, body reflect.Type, typed routeSteps) *route {
-	return &route{typ: typ, replyType: typ + "_ok", body: body, typed: typed}
+// newRoute returns a route that has no receivers yet. It takes the types of a request's fields, of a reply's fields,
+// and of the actor's messages.
+func (n *Node) newRoute(typ string, body, reply, message reflect.Type, typed routeSteps) *route {
+	n.checkBodiesOfRoute(body, reply)
+	return &route{typ: typ, replyType: typ + "_ok", body: body, typed: typed, watch: newReplyWatch(typ, message)}
 }
 
 // addReceiver takes an actor.Ref.

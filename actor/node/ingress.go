@@ -160,7 +160,8 @@ func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 	// not leave the node.
 	var t tie
 	if o.wantsReply && r.typ != handover.Type {
-		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard], r.quota)
+		r.watch.add(&o)
+		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard], r.quota, r.watch)
 		// If send panics, dispatch needs the entry to remove it.
 		d.entry = o.entry
 	}

@@ -85,7 +85,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		// The ledger lists init, so that an exit fails it if the service holds the reply. It must not expire there,
 		// because init has a longer timeout than other requests.
 		n.initReply.arrived = kernel.Never
-		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "", nil)
+		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "", nil, nil)
 	}
 	entry := n.initReply.entry
 
@@ -136,6 +136,7 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 	in.requestTable = kernel.ActorOf(table)
 
 	n.replyWarning = newWarningToken()
+	kernel.SystemOf(n.System).Owned = n.checkState
 	if in.instruments != nil {
 		in.instruments.SetNode(id)
 		in.instruments.SetLabels("stdin")

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"reflect"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -73,6 +74,7 @@ func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(
 
 // wrapValue returns a function that decodes the value in the reply to a read and passes it to wrap.
 func wrapValue[M, V any](kv KV, wrap func(actor.Answer[V]) M) func(actor.Answer[readReply]) M {
+	kv.node.checkBody(reflect.TypeFor[V]())
 	return func(reply actor.Answer[readReply]) M {
 		answer := actor.Answer[V]{Err: reply.Err}
 		if raw, isRaw := any(&answer.Value).(*wire.Raw); isRaw {
@@ -107,6 +109,8 @@ func freshWrite[M any](c *actor.Context[M], kv KV) writeFields {
 
 // Write sets the value of a key.
 func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap func(error) M) {
+	kv.node.checkFields(key)
+	kv.node.checkFields(value)
 	sendRequest(c, kv.node, kv.newCall(o, "write", writeFields{key, value}), wrapError(wrap))
 }
 
@@ -118,6 +122,9 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
+
+	kv.node.checkFields(key)
+	kv.node.checkFields(to)
 	sendRequest(c, kv.node, kv.newCall(o, "cas", casFields{key, from, to, create}), wrapError(wrap))
 }
 

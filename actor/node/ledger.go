@@ -38,6 +38,7 @@ type ledgerEntry struct {
 	receiver  string           // the path of the actor to which it was routed; empty for init
 	arrived   time.Duration    // kernel.Never for init, which has a longer timeout than other requests
 	quota     *admission.Quota // counts the request; nil unless it is from a client
+	watch     *replyWatch      // may be nil
 }
 
 // entryID identifies a request in a ledger. The zero entryID identifies none.
@@ -62,8 +63,8 @@ func newLedger(n *Node, stdout actor.Ref[Line]) *ledger {
 }
 
 // add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie. quota is nil
-// for init, and for a route that the admitter has not seen yet.
-func (l *ledger) add(o *origin, typ, receiver string, quota *admission.Quota) (entryID, kernel.Tie) {
+// for init, and for a route that the admitter has not seen yet. w is the route's watch, or nil.
+func (l *ledger) add(o *origin, typ, receiver string, quota *admission.Quota, w *replyWatch) (entryID, kernel.Tie) {
 	if l == nil {
 		return entryID{}, kernel.NextTie(kernel.Tie{})
 	}
@@ -83,6 +84,7 @@ func (l *ledger) add(o *origin, typ, receiver string, quota *admission.Quota) (e
 		msgID:    o.id,
 		receiver: receiver,
 		arrived:  o.arrived,
+		watch:    w,
 	}
 	if quota != nil && wire.IsClient(o.from) {
 		e.quota = quota
@@ -162,6 +164,8 @@ func (l *ledger) expire(before time.Duration) {
 				continue
 			}
 			l.log(e)
+		} else {
+			e.watch.expire(l.node)
 		}
 		l.abandon(id)
 	}
@@ -197,8 +201,10 @@ func (l *ledger) log(e *ledgerEntry) {
 		return
 	}
 
-	const remedy = "reply to every request before its Deadline; " +
-		"Keep fails a stored request if its actor restarts or stops"
+	remedy := "reply to every request before its Deadline"
+	if kernel.SystemOf(l.node.System).HasLostState() {
+		remedy += "; an actor of this node has failed, and Keep fails a stored request if its actor restarts or stops"
+	}
 	l.node.log.Warn("a request got no reply in time",
 		zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)), zap.Int64("msg_id", e.msgID),
 		zap.String("routed_to", e.receiver), zap.Int("count", l.logged), zap.String("remedy", remedy))

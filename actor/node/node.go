@@ -70,6 +70,7 @@ type Node struct {
 
 	anyForm      wire.AnyForm // see DecodeAny
 	replyWarning warningToken // see warnOfDiscardedReply
+	mistakes     mistakes
 
 	// These fields carry reports from the actors to the owner of the admitter; see signals.go.
 	listener replyListener // nil in a replay
@@ -96,6 +97,7 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 		rpc:          rpcTableRef{},
 		declared:     &declarations{routes: newDeclaredRoutes()},
 		anyForm:      wire.AnyStandard,
+		mistakes:     newMistakes(),
 		tracer:       tracer,
 		now:          sys.Elapsed,
 		statuses:     make(chan *handover.Status, 1),
@@ -164,6 +166,8 @@ func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	if strings.HasSuffix(typ, "_ok") {
 		n.replyWarning.take() // The program sends its own acknowledgements, so it needs no warning.
 	}
+
+	n.checkFields(fields)
 
 	var from *actor.Source
 	if n.tracer != nil {

@@ -26,6 +26,7 @@ type origin struct {
 	ticket     admission.Ticket // zero unless the admitter counts the request
 	entry      entryID          // zero unless the ledger lists the request
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
+	duty       *replyDuty       // nil unless a replyWatch watches the request
 }
 
 // The values of the argument failed of [origin.finish], which becomes [admission.Reply.Failed].
@@ -67,6 +68,8 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 	}
 
 	kernel.Untie(t)
+	o.duty.fulfil()
+	n.checkFields(fields)
 	if o.typ == handover.Type+"_ok" {
 		// The poll of an orderly stop comes from the node itself, so its reply is not written.
 		n.reportStatus(fields)

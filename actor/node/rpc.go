@@ -2,6 +2,7 @@ package node
 
 import (
 	"math"
+	"reflect"
 	"time"
 
 	"eddy/actor"
@@ -46,6 +47,7 @@ var DefaultRetry = Retry{First: 500 * time.Millisecond, Factor: 2, Max: 4 * time
 //
 // RPC encodes the fields immediately.
 func RPC[M, A any](c *actor.Context[M], n *Node, call Call, wrap func(actor.Answer[A]) M) {
+	n.checkBody(reflect.TypeFor[A]())
 	sendRequest(c, n, n.newPendingCall(call), wrap)
 }
 
@@ -101,6 +103,8 @@ func (n *Node) newPendingCall(call Call) *pendingCall {
 
 // addStep encodes the next request of the call. If that request cannot be sent, the whole call will fail.
 func (p *pendingCall) addStep(n *Node, typ string, fields any) {
+	n.checkFields(fields)
+
 	next := step{typ: typ}
 	err := n.isolate("call", typ, func() {
 		if p.dest == "" {

@@ -9,4 +9,7 @@ func (n *Node) DecodeAny(form wire.AnyForm) { n.anyForm = form }
 
 // Unmarshal decodes JSON as the node decodes requests and replies. It is [wire.Unmarshal] with the form of
 // [Node.DecodeAny].
-func (n *Node) Unmarshal(data []byte, into any) error { return n.anyForm.Unmarshal(data, into) }
+func (n *Node) Unmarshal(data []byte, into any) error {
+	n.checkFields(into)
+	return n.anyForm.Unmarshal(data, into)
+}

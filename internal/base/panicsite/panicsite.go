@@ -19,16 +19,43 @@ const framesMax = 64
 // Here returns " at FILE:LINE" for the current panic or call of runtime.Goexit, or "" if the line is unknown. It must
 // be called, directly or indirectly, by a deferred function.
 func Here() string {
-	callers := make([]uintptr, framesMax)
-	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
-	var stack []frame
+	if position := find(Callers().frames()); position != "" {
+		return " at " + position
+	}
+	return ""
+}
+
+// Stack is a call stack whose positions have not been looked up yet.
+type Stack []uintptr
+
+// Callers returns the stack of the calling goroutine. It begins with a call in package runtime, for [sourcesOf].
+func Callers() Stack {
+	var callers [framesMax]uintptr
+	return slices.Clone(callers[:runtime.Callers(0, callers[:])])
+}
+
+func (s Stack) frames() (stack []frame) {
+	frames := runtime.CallersFrames(s)
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		stack = append(stack, frame{f.Function, fmt.Sprintf("%s:%d", f.File, f.Line)})
 	}
-	if position := find(stack); position != "" {
-		return " at " + position
+	return stack
+}
+
+// InProgram returns the FILE:LINE of the innermost call that is outside Eddy and the standard library, or "" if there
+// is none. It ignores the callers of the kernel, such as the main function of a program that runs a simulation.
+func (s Stack) InProgram() string {
+	stack := s.frames()
+	dirs := sourcesOf(stack, 0)
+	for _, f := range stack {
+		if modpath.PackageOf(f.function) == kernelPackage {
+			break
+		}
+		if dirs.owner(f) == program {
+			return f.position
+		}
 	}
 	return ""
 }
