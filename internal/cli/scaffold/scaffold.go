@@ -86,8 +86,8 @@ type workload struct {
 	Forgets   bool              // the node keeps its state only in memory
 	Hand      []json.RawMessage // example requests to send after init
 
-	NoChallenge bool // eddy glomers has no challenge for the workload
-	HasInterval bool // the node with actors has the flag --interval, and its README has benchmarks
+	NoChallenge   bool // eddy glomers has no challenge for the workload
+	HasBenchmarks bool // the README of the node with actors compares settings of its ticker and its links
 }
 
 var workloads = lazy.Of(func() []workload { return decoded[[]workload]("workloads.json") })

@@ -86,11 +86,7 @@ func writeOverlay(scratch string) (string, error) {
 			}
 			files[filepath.Join(name, file)] = bytes.Replace(text, []byte("package main"), []byte("package "+name), 1)
 		}
-		serve := "serve"
-		if s.workload == "broadcast" { // This starter has a flag.
-			serve = "settings{interval: defaultInterval}.serve"
-		}
-		files[filepath.Join(name, "export.go")] = fmt.Appendf(nil, "package %s\n\nvar Serve = %s\n", name, serve)
+		files[filepath.Join(name, "export.go")] = fmt.Appendf(nil, "package %s\n\nvar Serve = serve\n", name)
 		imports += fmt.Sprintf("import %q\n", source.Module+"/internal/test/overload/"+name)
 		entries += fmt.Sprintf("%q: %s.Serve,\n", s.workload, name)
 	}
