@@ -358,7 +358,8 @@ func (o *Options) runSettings() setting.List {
 			Name:  "actor",
 			Field: &o.Overrides,
 			Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; " +
-				"the keys are mailbox, overflow, on-demand, shards and service-time; repeatable (docs/benchmarks.md)",
+				"the keys are mailbox, overflow, on-demand, shards, interval and service-time; " +
+				"repeatable (docs/benchmarks.md)",
 		},
 		{
 			Name:  "strict-actors",

@@ -13,7 +13,7 @@ import (
 // This file finds the actor settings among the values of a row, and determines whether they can have had an effect.
 
 // These are the keys of actor settings. The key service-time is excluded, because it describes the load rather than a
-// setting that a user would choose.
+// setting that a user would choose. So is interval, which is a protocol setting.
 const (
 	keyMailbox  = "mailbox"
 	keyOverflow = "overflow"
@@ -34,12 +34,16 @@ func (x actorSetting) names(path string) bool {
 	return x.pattern != overrides.Everything && overrides.Override{Pattern: x.pattern}.Matches(path)
 }
 
-// ofActors reports whether the axis varies an actor setting.
+// ofTickers reports whether the axis varies the interval of tickers. That changes which messages the nodes send, so it
+// is ranked and searched like a flag of the strategy.
+func (a Axis) ofTickers() bool { return strings.HasSuffix(a.Flag, ":interval") }
+
+// ofActors reports whether the axis varies an actor setting, or the interval of tickers.
 func (a Axis) ofActors() bool {
 	if a.Flag == keyShards { // A service may have its own flag --shards.
 		return false
 	}
-	return isActorKey(a.key()) || a.key() == "actor"
+	return isActorKey(a.key()) || a.key() == "actor" || a.ofTickers()
 }
 
 // key returns the flag of the axis without its actor pattern.

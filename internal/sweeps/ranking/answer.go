@@ -124,10 +124,13 @@ func (r *ranking) omitsOwnSettings(all, tied []int) bool {
 	return !slices.ContainsFunc(tied, hasOtherFlags) && !slices.ContainsFunc(all, hasOwnSettings)
 }
 
-// hasAcceptable reports whether the first of some rows is valid, and a row that is as correct meets the goal.
+// hasAcceptable reports whether the first of some rows is valid, and a row that is as correct meets the goal. An
+// overloaded row does not count if another serves the load.
 func (r *ranking) hasAcceptable(rows []int) bool {
 	first := &r.Rows[rows[0]]
-	isAcceptable := func(i int) bool { return r.Rows[i].flaws() <= first.flaws() && r.Goal.isMetBy(&r.Rows[i]) }
+	isAcceptable := func(i int) bool {
+		return r.Rows[i].flaws() <= first.flaws() && r.Goal.isMetBy(&r.Rows[i]) && !r.isRuledOut(i, rows)
+	}
 	return first.Failed == 0 && slices.ContainsFunc(rows, isAcceptable)
 }
 

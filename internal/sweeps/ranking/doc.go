@@ -56,6 +56,7 @@
 // # Conditions and choices
 //
 // An axis is a choice if a user can make it: a flag of the nodes, an actor setting, the program, or the test's topology.
+// The interval of a ticker counts as a flag of the nodes, although --actor sets it.
 // The other flags of the test are conditions, and so is a service time. Rows are ranked, compared and given a baseline
 // only under equal conditions. If only conditions vary, there are no ranks, unless a goal asks for the best row.
 //
@@ -67,6 +68,7 @@
 //
 //  1. No row is acceptable: the first row has an invalid run, or no row that is as correct meets the bounds on average.
 //     This answer also replaces a tie or a winner if the row to recommend misses a target of the challenge on average.
+//     An overloaded row does not count if another serves the load.
 //  2. No effect: all rows have the same results with every seed, or they differ only in mailboxes that never filled.
 //  3. Too few runs: the first row has a range of ranks.
 //  4. A tie: another row shares the first rank.
@@ -83,7 +85,7 @@
 //
 // A row is behind another if it is clearly worse by the first of these criteria in which the two clearly differ:
 //
-//  1. invalid runs and findings;
+//  1. invalid runs and findings, and then whether it is overloaded, as defined above, while the other serves the load;
 //  2. the bounds of the goal or the challenge, and then whether every run has met the challenge's targets. One run that
 //     has missed them is enough, unless the rows' settings cannot have had an effect;
 //  3. the requests served, of those that the load asked for, and then the objective of the goal;
@@ -93,8 +95,11 @@
 // also in the requests served if the worse row has twice the failures. Any other difference orders nothing. But no
 // later criterion decides against a row that is closer to the bounds, 25 % better in the objective or twice as good, or
 // that serves 5 % more with half the failures. Among tied rows, the default comes first, and then the closest to the
-// bounds. A latency is no advantage for a row that has fallen short of the rate and started 5 % fewer operations than
-// the other.
+// bounds.
+//
+// Two rows had different loads if one has fallen short of the rate and started 5 % fewer operations than the other.
+// Their latencies then order them only through a bound, and no headline compares them. If the row with the lighter load
+// also serves 5 % less, that needs no test, but the ranks stay a range unless the other row has served the load.
 //
 // An order is open, and the ranks are a range, if a criterion that comes earlier points the other way: by 5 % in the
 // simulator, and by 25 % on processes, where some metric nearly always does by chance.

@@ -192,7 +192,11 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	}
 	all := slices.Collect(maps.Values(rows))
 	named := favoured.FindStringSubmatch(text)
-	meetsNone := s.Goal.Bounds != nil && !slices.ContainsFunc(valid, func(r *Row) bool { return r.mean(MedianMs) < s.Goal.Bounds[0].Limit })
+	meets := func(r *Row) bool {
+		isRuledOut := r.isBeyondCapacity() && slices.ContainsFunc(valid, (*Row).servesLoad)
+		return r.mean(MedianMs) < s.Goal.Bounds[0].Limit && !isRuledOut
+	}
+	meetsNone := s.Goal.Bounds != nil && !slices.ContainsFunc(valid, meets)
 	switch {
 	case claims("No row is acceptable") != meetsNone:
 		return "the bound"

@@ -24,9 +24,12 @@ const Configurations = "configuration"
 // HasSameFlag reports whether two axes vary the same flag.
 func (a Axis) HasSameFlag(b Axis) bool { return a.Flag == b.Flag && a.OfTest == b.OfTest }
 
-// ofStrategy reports whether the axis is a flag of the strategy. For such an axis a search may try intermediate values,
-// and the flag may not apply to configurations with another strategy.
+// ofStrategy reports whether the axis is a flag of the strategy. Such a flag may not apply to configurations with
+// another strategy.
 func (a Axis) ofStrategy() bool { return !a.OfTest && a.Flag != Configurations && a.Flag != "strategy" }
+
+// isSearched reports whether a search may try intermediate values on the axis.
+func (a Axis) isSearched() bool { return a.ofStrategy() || a.ofTickers() }
 
 // NotApplicable is the axis value for a flag that does not apply to a configuration.
 const NotApplicable = "-"

@@ -75,7 +75,7 @@ type writer struct {
 func (w *writer) sentences() []string {
 	switch w.kind {
 	case noneAcceptable:
-		return []string{"No row is acceptable.", w.failure()}
+		return []string{"No row is acceptable.", w.failure(), w.overloadedAlternative()}
 	case noEffect:
 		return []string{w.missed(), w.missedRuns(), w.evidenceOfNoEffect(), w.wayToEffect()}
 	case tooFewRuns:
@@ -222,6 +222,8 @@ func (w *writer) advantage() string {
 		text = "it has no finding"
 	case why.metric == byRuns:
 		text = "it meets the targets in every run"
+	case !w.haveSameLoad(gain.metric, w.first(), w.runnerUp): // Only a bound lets such a latency decide.
+		text = "it does better against the bounds"
 	default:
 		text = w.fact(gain.reversed())
 	}
@@ -236,13 +238,14 @@ func (w *writer) advantage() string {
 func (w *writer) cost(gain Metric) string {
 	first := w.first()
 	objective, hasObjective := w.metric(comparison{first, w.runnerUp, byGoal})
-	if hasObjective && objective.metric != gain && w.looksWorse(objective) {
+	isComparable := hasObjective && w.haveSameLoad(objective.metric, first, w.runnerUp)
+	if isComparable && objective.metric != gain && w.looksWorse(objective) {
 		return ", but " + w.fact(objective)
 	}
 
 	var costs []comparison
 	for _, f := range w.metrics() {
-		if f == gain || w.hadLighterLoad(w.runnerUp, first, f) {
+		if f == gain || !w.haveSameLoad(f, first, w.runnerUp) {
 			continue
 		}
 		c := comparison{first, w.runnerUp, f}
@@ -366,6 +369,9 @@ func (w *writer) openQuestion() string {
 func (w *writer) openLead() string {
 	rival := w.peers[1]
 	open, _ := w.doubt(rival, w.first())
+	if !w.haveSameLoad(open, w.first(), rival) { // A bound on that latency is in doubt.
+		open = served
+	}
 	return fmt.Sprintf("Too few runs to confirm the lead of %s over %s (%s: %s and %s).",
 		w.name(w.first()), w.name(rival), open.noun(), w.quote(w.first(), open), w.quote(rival, open))
 }
@@ -403,7 +409,7 @@ func (w *writer) values() string {
 			differs := gap > 1+negligible // false if the gap is unknown
 			isTooSmall := mustMatter && gap < w.threshold(f)
 			switch {
-			case !differs || isTooSmall:
+			case !differs || isTooSmall || !w.haveSameLoad(f, w.peers...):
 			case len(w.peers) > 2:
 				return f.noun() + ": " + w.quote(best, f) + " to " + w.quote(worst, f)
 			default:

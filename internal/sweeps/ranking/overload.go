@@ -23,6 +23,60 @@ func (r *Row) isBeyondCapacity() bool {
 	return servesLess && hasCause && (share >= saturated || r.rejects())
 }
 
+// servesLoad reports whether a row served the load, apart from a share that does not matter.
+func (r *Row) servesLoad() bool { return r.mean(served)*matters >= 100 }
+
+// haveSameLoad reports whether the values of a metric in some rows can be compared. Latencies cannot if one row has
+// fallen short of the rate, and started fewer operations than another.
+func (s Sweep) haveSameLoad(f Metric, rows ...int) bool {
+	for _, i := range rows {
+		if slices.ContainsFunc(rows, func(j int) bool { return i != j && s.hadLighterLoad(i, j, f) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// fellBehind reports whether a row has served less than another because it could not keep up the rate.
+func (r *ranking) fellBehind(row, other int) bool {
+	servesLess := r.isBeyondTie(comparison{row, other, served})
+	return servesLess && r.hadLighterLoad(row, other, RequestP99Ms) && !r.areUnexercised(row, other)
+}
+
+// mayServeAsMuch reports whether more seeds could show that a row, which is behind another by the load that it served,
+// is not. Such an order does not wait for a significant difference, because the later criteria favour a lighter load.
+func (r *ranking) mayServeAsMuch(row, other int) bool {
+	c := comparison{row, other, served}
+	switch {
+	case r.clear(c):
+		return false
+	case r.onProcesses() && r.Rows[row].Runs < runsMin:
+		return true
+	case r.isBeyondTie(c) && r.Rows[other].servesLoad():
+		return false
+	}
+	p, _ := r.difference(&r.Rows[other], &r.Rows[row], served)
+	return p > r.level()
+}
+
+// isRuledOut reports whether a row is overloaded, although one of some rows that is as correct serves the load.
+func (r *ranking) isRuledOut(row int, rows []int) bool {
+	return slices.ContainsFunc(rows, func(i int) bool {
+		return r.Rows[i].flaws() <= r.Rows[row].flaws() && r.counts(comparison{row, i, byOverload})
+	})
+}
+
+// overloadedAlternative names a valid row that meets the goal but is ruled out, or returns "".
+func (w *writer) overloadedAlternative() string {
+	for _, i := range w.rows[1:] {
+		if w.Rows[i].Failed == 0 && w.Goal.isMetBy(&w.Rows[i]) && w.isRuledOut(i, w.rows) {
+			return fmt.Sprintf("%s meets the bounds, but is overloaded: %s.",
+				asSubject(w.name(i)), served.clause(w.quote(i, served)))
+		}
+	}
+	return ""
+}
+
 // overload returns the sentence that begins the answer if the nodes were overloaded in every row.
 func (w *writer) overload() string {
 	if !w.areOverloaded(w.rows) {

@@ -51,6 +51,27 @@ func TestAnOverloadedRowDoesNotWinByTheMessagesThatItSaved(t *testing.T) {
 	}
 }
 
+func TestARowThatFellShortIsLastWithoutASignificantDifference(t *testing.T) {
+	s := worlds(random(), 3, 0.001, 1, 2, 4)
+	for i, shares := range [][]float64{{65, 90, 94}, {95, 97, 99}, {99, 99, 100}} {
+		for n, share := range shares {
+			run := &s.Rows[i].Seeds[n]
+			run.setValue(served, share)
+			run.setValue(rateReached, 15*share)
+			if share < 95 {
+				run.Extra[fellShortOfRate] = 1
+			}
+		}
+		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
+	}
+	if got := ranks(s); got != "[3 1 2]" {
+		t.Errorf("the ranks are %s, want [3 1 2]:\n%s", got, s.Table())
+	}
+	if !s.rank().differs(served) {
+		t.Errorf("the table takes the load served for noise:\n%s", s.Table())
+	}
+}
+
 func TestTheGoodputIsShownStoredAndExplained(t *testing.T) {
 	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16", "64"})
 	s.Goal = Goal{Objective: PerSecond, Chosen: true}

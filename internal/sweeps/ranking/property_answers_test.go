@@ -154,6 +154,33 @@ func (r *reading) checkMailboxColumns() {
 	}
 }
 
+// checkOverloadedRows checks that no correct row that has served the load is listed below one that could not. If a row
+// has only fallen short of the rate, a bound, or a goal that counts losses, may still put it first.
+func (r *reading) checkOverloadedRows() {
+	hasBounds := r.Goal.Bounds != nil || r.Goal.Shown != nil
+	loadComesFirst := !hasBounds && r.Goal.Objective != ranking.RejectedMessages
+	// The drawn rows differ even if their mailboxes never filled, and the ranking takes that for noise.
+	mayBeNoise := slices.ContainsFunc(r.Axes, func(a ranking.Axis) bool { return strings.HasSuffix(a.Flag, ":mailbox") })
+
+	for _, group := range r.groups() {
+		for n, each := range group {
+			for m, other := range group {
+				if other.Failed > 0 || other.Found != nil || !other.servesLoad() || each.rank == "" {
+					continue
+				}
+
+				fellBehind := each.fellShort() && each.meanOf("served requests")*1.06 < other.meanOf("served requests")
+				if each.isOverloaded() || fellBehind && loadComesFirst && !mayBeNoise {
+					r.seen[ruleServed]++
+					if n < m {
+						r.fail(ruleServed, "%q is above %q", each.Values, other.Values)
+					}
+				}
+			}
+		}
+	}
+}
+
 // checkNoReversal repeats the runs of each row under new seeds, and checks the claims that one row beats another.
 func (r *reading) checkNoReversal() {
 	if !slices.ContainsFunc(r.headline, func(l line) bool { return beats.MatchString(l.text) }) {
@@ -217,7 +244,8 @@ func (r *reading) checkRanks(l line, answer string, group []*row) {
 	isOpen := func(each *row) bool { return strings.Contains(each.rank, "–") }
 	isAlternative := func(each *row) bool {
 		isAsCorrect := each.Found == nil || group[0].Found != nil
-		return r.isAcceptable(each) && r.missedTargets(each) == nil && isAsCorrect
+		isRuledOut := each.isOverloaded() && slices.ContainsFunc(group, (*row).servesLoad)
+		return r.isAcceptable(each) && r.missedTargets(each) == nil && isAsCorrect && !isRuledOut
 	}
 
 	switch {

@@ -129,6 +129,7 @@ func (c claim) checkComparison(m metric, own, other string) {
 	c.expect(c.owner, m, own)
 	if other != "" {
 		c.expect(c.rival, m, other)
+		c.checkSameLoad(m, c.owner, c.rival)
 	} else if !strings.Contains(c.sentence, "looks better because "+c.match[0]) {
 		return
 	}
@@ -144,6 +145,21 @@ func (c claim) checkComparison(m metric, own, other string) {
 	}
 }
 
+// checkSameLoad checks that some rows have reached the same rate, if the claim compares their latencies.
+func (c claim) checkSameLoad(m metric, rows ...*row) {
+	if !strings.HasSuffix(m.noun, "latency") {
+		return
+	}
+
+	c.seen[ruleSameLoad]++
+	for _, each := range rows {
+		if math.Abs(each.meanOf("rate reached")-rows[0].meanOf("rate reached")) > 1 {
+			c.fail(ruleSameLoad, "the headline has %q, but %q and %q reached different rates",
+				c.match[0], rows[0].Values, each.Values)
+		}
+	}
+}
+
 // checkPair checks the values of two rows that are named in the same order.
 func (c claim) checkPair() {
 	if len(c.peers) != 2 {
@@ -152,12 +168,15 @@ func (c claim) checkPair() {
 	}
 	c.expect(c.peers[0], metricCalled(c.match[1]), c.match[2])
 	c.expect(c.peers[1], metricCalled(c.match[1]), c.match[3])
+	c.checkSameLoad(metricCalled(c.match[1]), c.peers...)
 }
 
 // checkRange checks the best and the worst value of some rows.
 func (c claim) checkRange() {
 	m := metricCalled(c.match[1])
 	ends := []string{asInTable(c.match[2]), asInTable(c.match[3])}
+
+	c.checkSameLoad(m, c.peers...)
 
 	candidates := c.peers
 	if strings.Contains(c.sentence, " other rows") {

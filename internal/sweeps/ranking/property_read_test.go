@@ -54,6 +54,23 @@ func (r *row) validValues(f ranking.Metric) (values []float64) {
 	return values
 }
 
+// meanOf returns the mean of an extra metric over the row's valid runs, or NaN if there are none.
+func (r *row) meanOf(name string) (sum float64) {
+	for _, run := range r.Seeds {
+		if run.Failure == "" {
+			sum += run.Extra[name]
+		}
+	}
+	return sum / float64(r.Runs-r.Failed)
+}
+
+func (r *row) fellShort() bool  { return r.meanOf("fell short of the rate") > 0 }
+func (r *row) servesLoad() bool { return r.meanOf("served requests")*1.05 >= 100 }
+
+func (r *row) isOverloaded() bool {
+	return !r.servesLoad() && r.Metrics[ranking.RejectedMessages].Mean > 0
+}
+
 // missedRuns returns the number of valid runs that have missed an upper limit.
 func (r *row) missedRuns(f ranking.Metric, limit float64) int {
 	return len(slices.DeleteFunc(r.validValues(f), func(x float64) bool { return x < limit }))

@@ -31,6 +31,8 @@ const (
 	ruleRowNumber  = "no text refers to a row by its number"
 	ruleKeep       = "only the program's own value is kept"
 	ruleOverload   = "an overload of all rows comes first"
+	ruleServed     = "an overloaded row is below one that served the load"
+	ruleSameLoad   = "latencies are compared only at the same load"
 	ruleMailbox    = "a table of mailboxes shows what a mailbox changes"
 	ruleNoReversal = "a simulated row that beats another does not lose to it with more seeds like these"
 )
@@ -87,6 +89,7 @@ func TestHeadlineAgreesWithTheTable(t *testing.T) {
 	}
 	for _, subject := range []string{
 		ruleConditions, ruleQuotes, ruleDirection, ruleEqualRows, rulePlainMet, ruleMailbox, ruleNoReversal, margin,
+		ruleServed, ruleSameLoad,
 	} {
 		if got, want := seen[subject], tables/100; got < want {
 			t.Errorf("%q was checked %d times, want at least %d", subject, got, want)
@@ -116,6 +119,7 @@ func checkSeed(seed uint64, seen map[string]int) map[string]string {
 	r := read(b.sweep(), seen)
 	r.checkAnswers()
 	r.checkMarks()
+	r.checkOverloadedRows()
 	r.checkMailboxColumns()
 	if !b.processes {
 		r.checkNoReversal()

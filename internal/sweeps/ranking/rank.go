@@ -15,10 +15,11 @@ const (
 
 // These criteria are not metrics.
 const (
-	byFlaws  Metric = -4 // invalid runs and findings
-	byBounds Metric = -3 // the bounds of the goal, applied to the means
-	byRuns   Metric = -2 // whether every run has met the targets of the challenge
-	byGoal   Metric = -1 // the objective of the goal
+	byFlaws    Metric = -5 // invalid runs and findings
+	byOverload Metric = -4 // whether a row is overloaded, although another serves the load
+	byBounds   Metric = -3 // the bounds of the goal, applied to the means
+	byRuns     Metric = -2 // whether every run has met the targets of the challenge
+	byGoal     Metric = -1 // the objective of the goal
 )
 
 // comparison represents the claim that a row is worse than another by a criterion.
@@ -139,11 +140,11 @@ func (r *ranking) areUnexercised(row, other int) bool {
 // criteria returns the criteria in the order in which they apply. Within a tier, the metric in which the rows differ by
 // the greatest amount comes first.
 func (s Sweep) criteria() [][]Metric {
-	tiers := [][]Metric{{byFlaws}, {byBounds}, {byRuns}, {served}, {byGoal}}
+	tiers := [][]Metric{{byFlaws}, {byOverload}, {byBounds}, {byRuns}, {served}, {byGoal}}
 	// A request that is not served causes few messages and has no latency, so it improves most metrics. A goal comes
 	// first only if it accounts for such requests itself.
 	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.metrics(), Metric.countsLosses) {
-		tiers[3], tiers[4] = tiers[4], tiers[3]
+		tiers[4], tiers[5] = tiers[5], tiers[4]
 	}
 
 	tiers = append(tiers, s.delays())
@@ -171,6 +172,10 @@ func (s Sweep) score(row int, f Metric) float64 {
 	switch {
 	case f == byFlaws:
 		return r.flaws()
+	case f == byOverload && r.isBeyondCapacity() && !s.survey().curves: // A capacity search has no common load.
+		return 1
+	case f == byOverload:
+		return 0
 	case f == byBounds:
 		return s.Goal.beyond(r)
 	case f == byRuns && s.Goal.failsChallenge(r):
@@ -270,6 +275,8 @@ func (r *ranking) metric(c comparison) (_ comparison, ok bool) {
 	switch {
 	case c.metric == byGoal && r.hasGoal([]int{c.row, c.other}):
 		c.metric = r.Goal.Objective
+	case c.metric == byOverload:
+		c.metric = served
 	case c.metric == byBounds && r.Goal.beyond(&r.Rows[c.row]) > 0:
 		c.metric = r.Goal.missed(&r.Rows[c.row]).Metric
 	}
@@ -286,6 +293,8 @@ func (r *ranking) counts(c comparison) bool {
 	other := &r.Rows[c.other]
 	m, ok := r.metric(c)
 	switch {
+	case c.metric == byOverload:
+		return other.servesLoad() && !r.areUnexercised(c.row, c.other)
 	case c.metric == byRuns:
 		return !r.areUnexercised(c.row, c.other)
 	case !ok:
@@ -302,8 +311,10 @@ func (r *ranking) counts(c comparison) bool {
 		}
 		areOnOppositeSides := r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
 		return areOnOppositeSides && !r.areUnexercised(c.row, c.other)
-	case r.hadLighterLoad(c.other, c.row, m.metric):
+	case !r.haveSameLoad(m.metric, c.row, c.other):
 		return false
+	case m.metric == served && r.fellBehind(c.row, c.other):
+		return !r.vetoed(c)
 	default:
 		return r.clear(m) && !r.vetoed(c)
 	}
@@ -347,7 +358,7 @@ func (r *ranking) mayBeFarBetter(row, other int, f Metric) bool {
 // the ones in which its row gains more milliseconds than it loses.
 func (r *ranking) before(c comparison) (all []Metric) {
 	loss := func(f Metric) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
-	for _, tier := range r.tiers[3:] {
+	for _, tier := range r.tiers[4:] {
 		isLastTier := slices.Contains(tier, c.metric)
 		for _, f := range tier {
 			m, ok := r.metric(comparison{c.row, c.other, f})

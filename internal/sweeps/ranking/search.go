@@ -131,7 +131,7 @@ func (t *Trial) Find() {
 // because there may not be enough time for the rest.
 func (t *Trial) eccentric(row int) (distance int) {
 	for a, axis := range t.Axes {
-		if _, numeric := quantity(t.Rows[row].Values[a]); axis.ofStrategy() && numeric {
+		if _, numeric := quantity(t.Rows[row].Values[a]); axis.isSearched() && numeric {
 			d := slices.Index(axis.Values, t.Rows[row].Values[a]) - len(axis.Values)/2
 			distance += max(d, -d)
 		}
@@ -252,7 +252,7 @@ func (t *Trial) between() (added []int) {
 		}
 
 		for a, axis := range t.Axes {
-			if !axis.ofStrategy() {
+			if !axis.isSearched() {
 				continue
 			}
 
@@ -353,7 +353,7 @@ func (t *Trial) Scope() string {
 	best := &final.Rows[final.order[0]]
 	i := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, best.Values) })
 	for a, axis := range t.Axes {
-		if _, numeric := quantity(best.Values[a]); axis.ofStrategy() && numeric {
+		if _, numeric := quantity(best.Values[a]); axis.isSearched() && numeric {
 			text += t.untried(i, a)
 		}
 	}

@@ -86,11 +86,20 @@ func (r *ranking) shown(all bool) []Metric {
 	return r.usualDelays() // The rows are equal, so show what they have in common.
 }
 
-// differs reports whether two competing rows clearly differ in a metric.
+// differs reports whether two competing rows clearly differ in a metric. The load that they served also counts if it
+// has ordered them for good without a test.
 func (r *ranking) differs(f Metric) bool {
+	isWorse := func(i, j int) bool {
+		if r.clear(comparison{i, j, f}) {
+			return true
+		}
+		servesLess := f == served && (r.counts(comparison{i, j, byOverload}) || r.fellBehind(i, j))
+		return servesLess && !r.mayServeAsMuch(i, j)
+	}
+
 	return slices.ContainsFunc(r.finalists, func(order []int) bool {
 		return slices.ContainsFunc(order, func(i int) bool {
-			return slices.ContainsFunc(order, func(j int) bool { return r.clear(comparison{i, j, f}) })
+			return slices.ContainsFunc(order, func(j int) bool { return isWorse(i, j) })
 		})
 	})
 }

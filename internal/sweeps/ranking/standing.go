@@ -55,6 +55,13 @@ func (r *ranking) doubt(row, earlier int) (_ Metric, doubted bool) {
 		return 0, false
 	}
 
+	if behind && why.metric == byOverload {
+		return served, r.mayServeAsMuch(row, earlier)
+	}
+	if behind && why.metric == served && r.mayServeAsMuch(row, earlier) {
+		return served, true
+	}
+
 	// A row that is behind by a bound may meet it after all, and then win by the objective. The earlier one may miss
 	// it.
 	for _, b := range r.Goal.Bounds {
@@ -79,7 +86,7 @@ func (r *ranking) doubt(row, earlier int) (_ Metric, doubted bool) {
 		})
 	}
 	for _, f := range open {
-		if !change(better, worse, f).within(r.threshold(f)) {
+		if r.haveSameLoad(f, row, earlier) && !change(better, worse, f).within(r.threshold(f)) {
 			return f, true
 		}
 	}
@@ -104,7 +111,8 @@ func (r *ranking) deciders(rows []int) (all []Metric) {
 func (r *ranking) star(order []int) {
 	rivals := slices.DeleteFunc(slices.Clone(order), func(i int) bool {
 		isLessCorrect := r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws()
-		return isLessCorrect || r.counts(comparison{i, order[0], served})
+		servesLess := r.counts(comparison{i, order[0], byOverload}) || r.counts(comparison{i, order[0], served})
+		return isLessCorrect || servesLess
 	})
 
 	traded := append(r.usualDelays(), MessagesPerOp)
