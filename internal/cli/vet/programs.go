@@ -50,19 +50,26 @@ func (p *Programs) Note(out *testbench.Outcome) {
 
 	found := p.found
 	if slices.ContainsFunc(out.Meta.Actors, isLoggedSharedState) {
-		found.Findings = slices.DeleteFunc(slices.Clone(found.Findings), isSharedState)
+		found.Findings = withoutSharedState(found.Findings)
 	}
 	out.Results.Mistakes = slices.Concat(out.Results.Mistakes, found.Sentences())
 	out.Meta.Warnings = slices.Concat(out.Meta.Warnings, p.warnings)
 }
 
-// Both the runtime and eddyvet notice a constructor that gives several actors the same state.
+// isLoggedSharedState reports whether the runtime has noticed a constructor that gives several actors the same state.
 func isLoggedSharedState(text string) bool {
 	return mistake.IsSentence(text) && strings.Contains(text, "same state")
 }
 
-func isSharedState(f vet.Finding) bool {
-	return strings.HasPrefix(f.Message, "the constructor for actor.Own returns a state that is created outside it")
+// withoutSharedState omits the findings on the lines of such constructors, which break more than one rule.
+func withoutSharedState(all []vet.Finding) []vet.Finding {
+	isShared := make(map[string]bool)
+	for _, f := range all {
+		if strings.HasPrefix(f.Message, "the constructor for actor.Own returns a state that is created outside it") {
+			isShared[f.Position()] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f vet.Finding) bool { return isShared[f.Position()] })
 }
 
 // check checks the programs that have not been checked yet.
