@@ -62,7 +62,7 @@ func (e *Explanation) addFaults() {
 		needed = append(needed, "without "+flag)
 	}
 	if e.needsPauses(&budget) {
-		needed = append(needed, "with --pauses never, which hides most races between goroutines")
+		needed = append(needed, describeNoPauses(d.out.Run.Actors.Handled > 0))
 		e.Needs = append(e.Needs, "--pauses")
 		paused = d.pausesDuringRequests()
 	}
@@ -118,6 +118,15 @@ func (e *Explanation) needsPauses(budget *int) bool {
 	without := d.out.Options
 	without.Pauses = goroutines.PausesNever
 	return d.rerun(without, seedsWithoutFault, budget) == checker.Valid
+}
+
+// describeNoPauses returns the phrase for the reruns without pauses. Actors share no memory, so if the program has any,
+// those reruns are no evidence of a race: a pause also delays and reorders their messages.
+func describeNoPauses(hasActors bool) string {
+	if hasActors {
+		return "with --pauses never, which delays no actor"
+	}
+	return "with --pauses never, which hides most races between goroutines"
 }
 
 // describeReruns returns clauses about the reruns without some faults, or nil if none of them passed. needed has a
