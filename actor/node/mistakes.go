@@ -17,8 +17,8 @@ import (
 // A node warns of the mistakes in its program that are certain, and that would otherwise only show as wrong results.
 // This file checks the states of actors, mistakes_body.go the bodies, and mistakes_reply.go the replies to peers.
 
-// mistakes passes the [mistakeLists] from one actor to the next. The channel holds them while nobody uses them, and none
-// of the program's code runs in between.
+// mistakes passes the [mistakeLists] from one actor to the next. The channel holds them while nobody uses them, and
+// none of the program's code runs in between.
 type mistakes chan *mistakeLists
 
 type mistakeLists struct {

@@ -1,5 +1,5 @@
 // Command parts solves challenge 4 with an actor that uses a store. Each node writes its part of the sum to a key of
-// seq-kv, and fetches the parts of the others. It acknowledges an add before that is stored, so it cannot survive a kill.
+// seq-kv, and fetches the parts of the others. It acknowledges an add before that is stored, so a kill can lose it.
 package main
 
 import (
