@@ -29,7 +29,8 @@ func TestBenchTreatsTheIntervalOfATickerAsAProtocolSetting(t *testing.T) {
 		eddytest.ExpectMatches(t, output, patterns...)
 	}
 
-	small := "g-set --node-count 3 --rate 20 --time-limit 3 --recovery 2s --seeds 3 " + cmdline.Shell([]string{"--bin", node})
+	small := "g-set --node-count 3 --rate 20 --time-limit 3 --recovery 2s --seeds 3 " +
+		cmdline.Shell([]string{"--bin", node})
 	winner := []string{`Use interval=200ms for ticker\. It sends [\d.]+ messages per op`, `msgs/op`}
 	expect(small+" --vary ticker:interval=50ms,200ms --csv stored.csv", 0, winner...)
 	expect("stored.csv", 0, winner...)
@@ -53,7 +54,8 @@ func TestTheTickersOfServicesHaveAFixedInterval(t *testing.T) {
 		t.Run(c.workload+" "+c.flags, func(t *testing.T) {
 			t.Parallel()
 			run := eddytest.Shell(t)
-			sim := "'my tools/eddy' sim " + c.workload + " --seed 1 --node-count 3 --concurrency 6 --rate 50 --time-limit 1"
+			sim := "'my tools/eddy' sim " + c.workload +
+				" --seed 1 --node-count 3 --concurrency 6 --rate 50 --time-limit 1"
 			output, status := run(sim + " --actor '**:interval=70ms' -- " + c.flags)
 			if status != 2 {
 				t.Errorf("the exit status is %d, want 2:\n%s", status, output)

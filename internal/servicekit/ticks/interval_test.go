@@ -36,7 +36,8 @@ func newRig(t *testing.T, override string) *rig {
 	}
 
 	r := &rig{simulator: actor.NewSimulator(1)}
-	r.sys = actor.NewSystem("n0", r.simulator, actor.WithObserver(r), actor.WithOverride(all[0].Pattern, all[0].Options...))
+	withOverride := actor.WithOverride(all[0].Pattern, all[0].Options...)
+	r.sys = actor.NewSystem("n0", r.simulator, actor.WithObserver(r), withOverride)
 	r.set = actor.Spawn(r.sys, "set", func(*actor.Context[int]) actor.Actor[int] {
 		return actor.Func[int](func(c *actor.Context[int], _ int) { r.times = append(r.times, c.Elapsed()) })
 	})

@@ -85,7 +85,7 @@
 //
 // A row is behind another if it is clearly worse by the first of these criteria in which the two clearly differ:
 //
-//  1. invalid runs and findings, and then whether it is overloaded, as defined above, while the other serves the load;
+//  1. invalid runs and findings, and then whether it is overloaded while the other serves the load;
 //  2. the bounds of the goal or the challenge, and then whether every run has met the challenge's targets. One run that
 //     has missed them is enough, unless the rows' settings cannot have had an effect;
 //  3. the requests served, of those that the load asked for, and then the objective of the goal;
