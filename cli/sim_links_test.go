@@ -9,11 +9,11 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/cli/command"
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 )
 

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/slowest"
 	"eddy/internal/show/top"
 	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/slowest"
 	"eddy/workload/checker"
 )
 

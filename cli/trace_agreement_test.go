@@ -17,13 +17,13 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/explain/slowest"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/show/top"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/slowest"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 )
 

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"eddy/internal/cli/scaffold"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 )
 

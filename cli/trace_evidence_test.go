@@ -12,12 +12,12 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/logformat/loggap"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 )
 

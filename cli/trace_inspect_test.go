@@ -16,11 +16,11 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/zaplog"
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/slowest"
 	"eddy/internal/show/top"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/slowest"
 	"eddy/trace"
 )
 

@@ -13,10 +13,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
-	"eddy/internal/explain/slowest"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/slowest"
 	"eddy/trace"
 )
 

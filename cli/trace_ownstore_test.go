@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"eddy/internal/cli/playcmd"
-	"eddy/internal/explain/slowest"
 	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/slowest"
 )
 
 // maelstromRun creates a run in the state in which Maelstrom keeps it while the test is in progress, and points

@@ -13,9 +13,9 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/cli/command"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/timeline"
 )
 
 // shardedRun simulates [services.ShardedCounter] or [services.ShardedKafka], and returns its directory and its report.

@@ -13,10 +13,10 @@ import (
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/rundir"
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/ending"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/timeline"
 	"eddy/internal/workloadkit/caveat"
 	"eddy/workload/report"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"eddy/internal/cli/cmdline"
-	"eddy/internal/explain/overview"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/overview"
 	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/checker"
 )

@@ -12,11 +12,11 @@ import (
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/progress"
 	"eddy/internal/cli/rundir"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/logformat/jepsenlog"
 	"eddy/internal/recheck"
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
 )

@@ -7,9 +7,9 @@ import (
 
 	"eddy/internal/base/prose"
 	"eddy/internal/cli/cmdline"
-	"eddy/internal/explain/overview"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/overview"
+	"eddy/internal/traceview/timeline"
 	"eddy/internal/workloadkit/caveat"
 	"eddy/internal/workloadkit/runfiles"
 	"eddy/workload/checker"

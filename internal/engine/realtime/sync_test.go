@@ -3,8 +3,8 @@ package realtime
 import (
 	"testing"
 
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 )
 

@@ -7,8 +7,8 @@ package diagnosis
 
 import (
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/timeline"
 	"eddy/testbench"
 )
 

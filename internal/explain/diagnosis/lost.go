@@ -7,7 +7,7 @@ import (
 	"eddy/internal/explain/claim"
 	"eddy/internal/explain/payload"
 	"eddy/internal/explain/stores"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

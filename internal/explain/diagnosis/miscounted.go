@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 	"eddy/testbench"
 	"eddy/workload/history"
 	"eddy/workload/report"

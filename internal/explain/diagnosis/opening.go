@@ -9,8 +9,8 @@ import (
 
 	"eddy/internal/cluster"
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/logformat/crash"
+	"eddy/internal/traceview/timeline"
 	"eddy/internal/workloadkit/exits"
 	"eddy/workload/checker"
 )

@@ -9,7 +9,7 @@ import (
 	"eddy/internal/base/jsontext"
 	"eddy/internal/explain/claim"
 	"eddy/internal/explain/stores"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 	"eddy/internal/workloadkit/kafka/analysis"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"

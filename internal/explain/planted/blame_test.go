@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 )
 
 // doubling returns a node in which the first positive add on the culprit is applied a second time.

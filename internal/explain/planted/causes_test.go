@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 )
 
 // floatIDs counts upwards from a large number, and sends each ID as a float64.

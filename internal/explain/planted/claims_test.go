@@ -11,8 +11,8 @@ import (
 
 	"eddy/internal/explain/claim"
 	"eddy/internal/explain/diagnosis"
-	"eddy/internal/explain/timeline"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 )
 
 // sentOnce returns a broadcast node whose only mistake is that it sends each value to its peers once. fields returns

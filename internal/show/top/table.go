@@ -15,7 +15,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/imbalance"
-	"eddy/internal/explain/timeline"
+	"eddy/internal/traceview/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
 )

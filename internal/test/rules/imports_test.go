@@ -46,7 +46,7 @@ var layers = []string{
 	"testbench",
 	"internal/recheck",
 	"internal/engine testbench/engine internal/vet",
-	"internal/explain",
+	"internal/explain internal/traceview",
 	"internal/sweeps",
 	"internal/show",
 	"remote internal/remote",
