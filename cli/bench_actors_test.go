@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/engine/maelstrom"
-	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )

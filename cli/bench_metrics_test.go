@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/bench"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/configurations"
-	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"
 )

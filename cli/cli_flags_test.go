@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
-	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 	"eddy/workload/report"
 )

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"eddy/actor/node"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/searches"
 	"eddy/internal/cli/workers"
 	"eddy/internal/sweeps"
-	"eddy/internal/sweeps/ranking"
 	"eddy/internal/sweeps/search"
 	"eddy/internal/test/eddytest"
 	"eddy/testbench"

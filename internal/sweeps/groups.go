@@ -12,7 +12,7 @@ import (
 	"eddy/internal/base/redact"
 	"eddy/internal/base/setting"
 	"eddy/internal/base/textfile"
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/workload/checker"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/sweeps/search"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"

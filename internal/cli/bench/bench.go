@@ -19,6 +19,7 @@ import (
 
 	"eddy/internal/base/prose"
 	"eddy/internal/base/redact"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/configurations"
@@ -32,7 +33,6 @@ import (
 	"eddy/internal/engine"
 	"eddy/internal/engine/programs"
 	"eddy/internal/engine/realtime"
-	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"

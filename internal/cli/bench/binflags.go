@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/base/prose"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/vet"
-	"eddy/internal/sweeps/ranking"
 )
 
 // withBin returns the arguments that repeat the sweep with the package in dir as its --bin. The service's flags that

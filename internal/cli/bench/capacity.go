@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/configurations"
-	"eddy/internal/sweeps/ranking"
 )
 
 // These are the defaults for --goal throughput.

@@ -3,9 +3,9 @@ package bench
 import (
 	"slices"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/nodeflags"
 	"eddy/internal/cli/outfile"
-	"eddy/internal/sweeps/ranking"
 )
 
 // outputs lists the flags that name output files.

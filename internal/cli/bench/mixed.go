@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/engine/programs"
-	"eddy/internal/sweeps/ranking"
 )
 
 // ranMixed reports whether a stored benchmark ran several programs in one cluster. Releases before 3424da21 did that

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
-	"eddy/internal/sweeps/ranking"
 )
 
 // The nodes and the test can have flags of the same name, such as --latency and --topology. --vary then means the

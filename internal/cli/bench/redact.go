@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"eddy/internal/base/redact"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
-	"eddy/internal/sweeps/ranking"
 )
 
 // redactedAxis returns a copy of a with the credentials in its values replaced by placeholders. The placeholders are

@@ -3,8 +3,8 @@ package bench
 import (
 	"slices"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/nodeflags"
-	"eddy/internal/sweeps/ranking"
 )
 
 // combineWithChallenge returns the function that makes a row's node flags, or nil if they are simply appended to the

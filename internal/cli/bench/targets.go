@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/workload/report"
 )
 

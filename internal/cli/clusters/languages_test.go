@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/configurations"
 	"eddy/internal/engine/realtime"
-	"eddy/internal/sweeps/ranking"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/base/prose"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/engine/programs"
-	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 	"eddy/workload"
 )

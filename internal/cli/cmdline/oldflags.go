@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/flagstate"
 	"eddy/internal/cli/nodeflags"
-	"eddy/internal/sweeps/ranking"
 )
 
 // Translate returns a stored command with the flags of earlier releases replaced by today's. args are the arguments of

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"eddy/internal/base/setting"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/nodeflags"
-	"eddy/internal/sweeps/ranking"
 )
 
 // TranslateSweep returns a stored benchmark of a workload with the flags of earlier releases replaced by today's: in

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/nodekit/overrides"
-	"eddy/internal/sweeps/ranking"
 )
 
 // DropOverridden finds the axes of actor options that a later axis overrides for all their actors. It replaces their

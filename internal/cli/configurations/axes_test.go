@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 )
 
 func TestOnlyAnAxisThatIsOverriddenForAllItsActorsIsDropped(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"

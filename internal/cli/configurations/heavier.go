@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/engine"
-	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 )

@@ -11,6 +11,7 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/base/redact"
 	"eddy/internal/base/setting"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/nodeflags"
@@ -19,7 +20,6 @@ import (
 	"eddy/internal/engine"
 	"eddy/internal/findings/goroutines"
 	"eddy/internal/nodekit/overrides"
-	"eddy/internal/sweeps/ranking"
 	"eddy/testbench"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 )
 
 // Simulated runs of a user's service take turns if their flags differ; see package flagstate. This file orders the runs

@@ -14,7 +14,7 @@ import (
 
 	"eddy/internal/base/setting"
 	"eddy/internal/base/textfile"
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/sweeps/search"
 )
 

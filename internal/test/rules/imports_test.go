@@ -47,6 +47,7 @@ var layers = []string{
 	"internal/recheck",
 	"internal/engine testbench/engine internal/vet",
 	"internal/explain internal/traceview",
+	"internal/bench",
 	"internal/sweeps",
 	"internal/show",
 	"remote internal/remote",

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 )
 
 // row is a row of the printed table.

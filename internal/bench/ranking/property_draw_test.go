@@ -10,7 +10,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 )
 
 // choices and conditions are the axes that a benchmark may have.

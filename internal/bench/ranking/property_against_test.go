@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 	"eddy/internal/test/testscale"
 )
 

@@ -134,7 +134,7 @@
 //
 // This command measures the rule on seeded synthetic runs:
 //
-//	EDDY_CHECK=1 go test ./internal/sweeps/ranking -run 'Rule|TwoSamples' -v -trials 500
+//	EDDY_CHECK=1 go test ./internal/bench/ranking -run 'Rule|TwoSamples' -v -trials 500
 //
 // With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single
 // runs are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/sweeps/ranking"
+	"eddy/internal/bench/ranking"
 )
 
 func (r *reading) onlyConditionsVary() bool {
