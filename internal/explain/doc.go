@@ -4,7 +4,7 @@
 //     a node that died, a dropped message that carried a value, a write that
 //     overwrote another, or a request to a node and its reply. For kafka, it is
 //     the first wrong reply, together with the store accesses that led to it;
-//     see package logs.
+//     see package kafkalogs.
 //   - [OfSimulated] also reruns a counter workload with marked adds, to find the add that is missing from a sum or
 //     counted twice.
 //   - [FindInevitable] and [Decisions] find the moment after which a simulated run was bound to fail, and the events

@@ -10,7 +10,7 @@ import (
 	"eddy/internal/base/prose"
 	"eddy/internal/cluster"
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/logs"
+	"eddy/internal/explain/kafkalogs"
 	"eddy/internal/logformat/logline"
 	"eddy/internal/stored/actorevents"
 	"eddy/internal/workloadkit/alike"
@@ -291,7 +291,7 @@ func (d *diagnosis) isHang(cause *claim.Claim) bool {
 	problems := d.out.Results.Problems
 	showsRequest := cause.Rule == "" && slices.ContainsFunc(d.requests, request.hangs)
 	showsGoroutines := d.witness == nil && len(problems) > 0 && len(problems[0].Stack) > 0
-	return showsRequest || cause.Detail == logs.FailedCommit || showsGoroutines
+	return showsRequest || cause.Detail == kafkalogs.FailedCommit || showsGoroutines
 }
 
 // panickingNodesMax is the number of nodes whose panics an explanation describes.

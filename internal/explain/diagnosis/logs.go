@@ -5,7 +5,7 @@ import (
 
 	"eddy/internal/base/jsontext"
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/logs"
+	"eddy/internal/explain/kafkalogs"
 	"eddy/internal/stored/model"
 	"eddy/workload/history"
 )
@@ -47,7 +47,7 @@ func (d *diagnosis) wrongLogs() []claim.Claim {
 	for _, w := range d.out.Results.Witnesses {
 		anomalies = append(anomalies, w.Kind)
 	}
-	claims := logs.Claims(d.Recording, anomalies)
+	claims := kafkalogs.Claims(d.Recording, anomalies)
 
 	// A poll may lag behind, so one that misses a message explains less than the exit of the node that had the message.
 	hasCause := slices.ContainsFunc(claims, func(c claim.Claim) bool { return c.Mechanism != "" })

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/internal/explain/claim"
-	"eddy/internal/explain/logs"
+	"eddy/internal/explain/kafkalogs"
 	"eddy/internal/stored/model"
 	"eddy/internal/workloadkit/kafka/analysis"
 	"eddy/testbench"
@@ -41,7 +41,7 @@ func PrefixOf(out *testbench.Outcome) (p Prefix, ok bool) {
 		if op.Type == history.Invoke {
 			began[op.Process] = op.Time
 		} else if op.Process != history.Nemesis && began[op.Process] <= p.shown {
-			p.Until = op.Time + logs.DelayMax
+			p.Until = op.Time + kafkalogs.DelayMax
 		}
 	}
 	return p, p.shown != claim.Forever

@@ -1,4 +1,4 @@
-// Package logs explains failed runs of the kafka workload from their messages.
+// Package kafkalogs explains failed runs of the kafka workload from their messages.
 //
 // It first finds the earliest wrong reply to a client: a second send with the
 // same offset, or a poll that contradicts the sends. A user can verify such a
@@ -6,7 +6,7 @@
 // from and wrote to the key-value stores for the sends concerned. Messages do
 // not show which request a store access belongs to, so the text states only
 // what a node did while a request was open.
-package logs
+package kafkalogs
 
 import (
 	"slices"
