@@ -18,8 +18,48 @@
 //
 // # A first actor
 //
-// The example of [Own] shows the shortest form. In general, an actor consists of messages, state and a constructor. Each
-// message type has its handler as a method, so sending a value that the actor cannot handle is a compile error.
+// An actor is a struct, and its messages are its methods. Only the actor's goroutine calls them, so they need no lock.
+// [Self] is the actor's Context, with which this lamp sets a timer:
+//
+//	type lamp struct {
+//		self       actor.Self[lamp]
+//		brightness int
+//	}
+//
+//	func (l *lamp) dim(brightness int) {
+//		l.brightness = brightness
+//		l.self.After(time.Minute, actor.Tick((*lamp).switchOff))
+//	}
+//
+//	func (l *lamp) switchOff()              { l.brightness = 0 }
+//	func (l *lamp) look(r actor.Reply[int]) { r.Send(l.brightness) }
+//
+//	func newLamp(self actor.Self[lamp]) *lamp { return &lamp{self: self} }
+//
+// [Spawn] starts the actor and returns its Ref. [To] makes the message that calls a method with an argument, and [Tick]
+// the one for a method without arguments. This program prints 70, and after an hour of virtual time it prints 0. The
+// actor runs unchanged on [Live].
+//
+//	simulator := actor.NewSimulator(1)
+//	sys := actor.NewSystem("house", simulator)
+//	ref := actor.Spawn(sys, "lamp", actor.Own(newLamp))
+//
+//	ref.Send(actor.To((*lamp).dim)(70))
+//	fmt.Println(actor.Call(ref, time.Second, actor.To((*lamp).look)))
+//	simulator.Run(time.Hour)
+//	fmt.Println(actor.Call(ref, time.Second, actor.To((*lamp).look)))
+//
+// A handler never blocks. To send a request to another actor, it calls [Ask]; the reply, the rejection or the timeout
+// arrives later as a message. [Do] runs blocking work, such as I/O, concurrently with the actor, and its result arrives
+// as a message too. [SpawnTicker] sends a message periodically. An actor supervises the actors that it spawns on its
+// Context. [Func] turns a function into an actor, and [SpawnShards] divides keys among several actors of one type. Each
+// of these has an example.
+//
+// # Message types
+//
+// An actor can instead declare a message type, and implement [Actor]. That suits an actor that passes its messages on
+// to interchangeable parts, or that treats all of them alike before or after it handles them. If each message has its
+// handler as a method, sending a value that the actor cannot handle is a compile error:
 //
 //	type (
 //		// message is what a thermostat can be sent.
@@ -44,25 +84,6 @@
 //	func (m current) handle(t *thermostat, _ *actor.Context[message]) { m.reply.Send(t.degrees) }
 //
 //	func newThermostat(*actor.Context[message]) actor.Actor[message] { return &thermostat{} }
-//
-// [Spawn] starts the actor and returns its Ref. In this example an hour passes in virtual time. The actor runs
-// unchanged on [Live].
-//
-//	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
-//	sys := actor.NewSystem("house", simulator)
-//	ref := actor.Spawn(sys, "thermostat", newThermostat)
-//	ref.Send(set{21})
-//	ask := func(r actor.Reply[int]) message { return current{r} }
-//	before, _ := actor.Call(ref, time.Second, ask)
-//	simulator.Run(time.Hour)
-//	after, err := actor.Call(ref, time.Second, ask)
-//	fmt.Println(before, after, err) // 21 20 <nil>
-//
-// A handler never blocks. To send a request to another actor, it calls [Ask]; the reply, the rejection or the timeout
-// arrives later as a message. [Do] runs blocking work, such as I/O, concurrently with the actor, and its result arrives
-// as a message too. [SpawnTicker] sends a message periodically. An actor supervises the actors that it spawns on its
-// Context. [Func] turns a function into an actor, and [SpawnShards] divides keys among several actors of one type. Each
-// of these has an example.
 //
 // # Other ways to send and ask
 //

@@ -71,13 +71,15 @@ func TestCodeInThePageOfActorsIsAnExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	example, err := os.ReadFile(filepath.Join(root, "actor/example_test.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	known := map[string]bool{}
-	for line := range strings.Lines(string(example)) {
-		known[strings.TrimSpace(line)] = true
+	for _, name := range []string{"actor/example_method_test.go", "actor/example_test.go"} {
+		example, err := os.ReadFile(filepath.Join(root, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(example)) {
+			known[strings.TrimSpace(line)] = true
+		}
 	}
 	count := 0
 	for line := range strings.Lines(string(page)) {
