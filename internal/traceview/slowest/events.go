@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/base/jsontext"
+	"eddy/internal/stored/model"
 	"eddy/trace"
 )
 
@@ -49,7 +50,7 @@ type events struct {
 	sampledFrom time.Duration
 }
 
-func readEvents(r *trace.Run, requests []*Request) (*events, error) {
+func readEvents(m *model.Run, requests []*Request) (*events, error) {
 	all := &events{
 		handlers: make(map[nodeKey][]*event),
 		byID:     make(map[nodeKey]*event),
@@ -59,12 +60,12 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 		requests: make(map[string]*event),
 		effects:  make(map[nodeKey][]*event),
 	}
-	if r.Untraced() {
+	if m.Files().Untraced() {
 		return all, nil
 	}
 
 	open := spansOf(requests)
-	_, err := r.Records(func(e *trace.Record) error {
+	_, err := m.Files().Records(func(e *trace.Record) error {
 		all.hasPauses = all.hasPauses || e.Paused > 0
 		if (e.Handled() || e.Crossing()) && open.overlap(e.At-e.PausedWaiting-e.Waited, e.At+e.Took+e.Paused) {
 			all.add(e)
@@ -80,27 +81,15 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 			return cmp.Or(cmp.Compare(a.end(), b.end()), cmp.Compare(a.clock, b.clock))
 		})
 	}
-	return all, all.readFlights(r, open)
+	return all, all.readFlights(m, open)
 }
 
 // readFlights records the time in the network of each message to a node that overlaps one of the open spans.
-func (all *events) readFlights(r *trace.Run, open spans) error {
-	type departure struct {
-		name string
-		at   time.Duration
-	}
-
-	inFlight := make(map[int64]departure)
-	return r.EachMessage(func(m *trace.Message) error {
-		sent, known := inFlight[m.ID]
-		switch {
-		case m.Kind == trace.MessageSent && wire.IsNode(m.Dest):
-			inFlight[m.ID] = departure{m.Name(), m.At}
-		case known && m.Kind == trace.MessageReceived && open.overlap(sent.at, m.At):
-			all.flights[sent.name] = append(all.flights[sent.name], flight{sent.at, m.At})
-			fallthrough
-		default:
-			delete(inFlight, m.ID)
+func (all *events) readFlights(m *model.Run, open spans) error {
+	return m.Messages(func(message *model.Message) error {
+		if message.Delivered && wire.IsNode(message.Dest) && open.overlap(message.At, message.Ended) {
+			name := message.Name()
+			all.flights[name] = append(all.flights[name], flight{message.At, message.Ended})
 		}
 		return nil
 	})

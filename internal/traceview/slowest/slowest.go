@@ -107,7 +107,7 @@ func Find(m *model.Run, n int, f trace.Filter) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	events, err := readEvents(m.Files(), report.Requests)
+	events, err := readEvents(m, report.Requests)
 	if err != nil {
 		return nil, err
 	}
