@@ -78,9 +78,13 @@ func TestBenchKeepsFourShardsAndNamesTheBusyOne(t *testing.T) {
 		t.Fatal("the task bench-shards is missing:", err)
 	}
 	dir := t.TempDir()
+	command(t, dir, "bench "+string(args[1]), 0, `Use shards=4`)
+
+	// Half of the sends go to one key, so eight shards are no better than four.
+	withEight := "bench " + strings.Replace(string(args[1]), "shards=1,2,4", "shards=1,2,4,8", 1)
 	want := []string{`shards=4 beats shards=2: `, `Keep\s+shards=4\s+for\s+log,\s+which\s+is\s+the\s+default`, `log/\* \d+ %`, `shards=4: n0 log/\d is much busier`}
-	command(t, dir, "bench "+string(args[1])+" --csv stored.csv", 0, want...)
-	command(t, dir, "bench "+string(args[1])+" --seeds 32", 0, want...)
+	command(t, dir, withEight+" --csv stored.csv", 0, want...)
+	command(t, dir, withEight+" --seeds 32", 0, want...)
 	command(t, dir, "bench stored.csv", 0, want...)
 	command(t, dir, "bench --rate 100 --time-limit 1 --seeds 2 --vary log:shards=1,2"+skewed, 0, `Simulated handlers take no time, so add --actor 'log:service-time`)
 }
