@@ -5,6 +5,9 @@
 // part of the sum, its shard, which is data and not an actor. A shard has two totals that only grow, one for additions
 // and one for subtractions. So the larger of two states of a shard is the newer one, in whatever order they arrive.
 //
+// The actors have message types instead of the methods of actor.Own, because the two strategies handle the same
+// requests, and the one on seq-kv holds requests of every type until it has loaded its shard.
+//
 // # The path of an add in challenge 4
 //
 // Challenge 4, which task test-counter runs, uses the default strategy [CRDT]. Each start of a node begins a new shard,

@@ -1,7 +1,7 @@
 // Package echo provides [Service], which replies to every echo request with the request's payload.
 //
 // It is the smallest service, so it shows the overhead of a node itself. Its only actor, echo, has no state and handles
-// only client requests.
+// only client requests. Without state it needs no struct with methods, so it is a function of one message type.
 package echo
 
 import (

@@ -5,6 +5,9 @@
 // 3d, which task test-broadcast runs, uses paced. docs/broadcast.md describes what each strategy costs and which faults
 // it survives.
 //
+// The actors have message types instead of the methods of actor.Own, because the store passes every message that it
+// does not handle itself to an interchangeable strategy.
+//
 // # The path of a value in challenge 3d
 //
 // The 25 nodes form a star: n0 is the hub, and the others are its leaves. The hub has these actors:

@@ -4,6 +4,9 @@
 // [Service] returns the service. A [Config] selects the strategy, which decides where the logs are stored and which
 // node assigns offsets. docs/kafka.md describes what each strategy costs and which faults it survives.
 //
+// The actors have message types instead of the methods of actor.Own, because the broker passes its messages on to an
+// interchangeable strategy, and most strategies are in other packages.
+//
 // # The path of a send in challenge 5c
 //
 // Challenge 5c, which task test-kafka runs, uses the default strategy [Leaderless]. Every node keeps every log, and has

@@ -4,6 +4,9 @@
 // The same log can replicate other data. [Transactions] serves the transactions of a custom [StateMachine] to clients,
 // and [Replicate] and [Execute] let a service's own actors submit commands to one.
 //
+// The replica has a message type instead of the methods of actor.Own, because it checks its deadlines and advances Raft
+// after every message, which Receive does in one place.
+//
 // # Structure
 //
 // Each node has one main actor, the replica (replica.go). It drives go.etcd.io/raft, which is a state machine without

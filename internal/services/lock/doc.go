@@ -2,6 +2,9 @@
 // [eddy/internal/services/kv]. [Service] returns the service for a [Config]. Clients send acquire, renew and release
 // requests.
 //
+// The actor has a message type instead of the methods of actor.Own, because each request travels with its command
+// through the log, and its type then turns the outcome into the reply.
+//
 // # Structure
 //
 // Each node has one actor, locks, in addition to its replica of the log:

@@ -4,6 +4,9 @@
 // The node that receives a transaction executes it immediately, without contacting other nodes, so the service stays
 // available in any partition.
 //
+// The store has a message type instead of the methods of actor.Own, because it logs its decisions after every message,
+// which Receive does in one place.
+//
 // # State
 //
 // Each node has one actor with state, the store (store.go), and a ticker that ends its windows (schedule.go). Each

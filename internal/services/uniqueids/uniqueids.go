@@ -2,6 +2,9 @@
 // [Config], which selects the [Strategy]. Nodes send each other no messages, so the service stays available in any
 // partition.
 //
+// The actors have message types instead of the methods of actor.Own, because both strategies handle the same types of
+// request.
+//
 // There are two strategies:
 //
 //   - [Counter] generates strings that consist of the node's ID, a random 64-bit number that identifies the

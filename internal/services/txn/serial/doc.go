@@ -1,6 +1,9 @@
 // Package serial executes strictly serializable transactions on lists, for Maelstrom's txn-list-append workload.
 // [Service] returns the service for a [Config], which selects the [Strategy].
 //
+// The actor of the strategy chunks has a message type instead of the methods of actor.Own, because after every message
+// it checks its deadlines and begins the next commit, which Receive does in one place.
+//
 // # Strategies
 //
 // Both strategies put all transactions into a total order:
