@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -100,6 +101,27 @@ func TestEveryCommandOfAPageIsFollowedByWhatItPrints(t *testing.T) {
 			}
 			if p.end-p.begin <= commandLines {
 				t.Errorf("%s, line %d: nothing is printed below %q", name, p.begin, p.commands[0])
+			}
+		}
+	}
+}
+
+// Internal packages may change in any release, so a rule that users need must not be left to one of them.
+func TestGuidesDoNotSendUsersToInternalPackages(t *testing.T) {
+	allowed := []string{
+		"internal/actorkit/recording/doc.go", // the method of a measurement
+		"internal/remote/doc.go",             // likewise
+		"internal/services/lock/doc.go",      // an example of a service
+	}
+	links := regexp.MustCompile(`\]\((?:\.\./)+((?:\w+/)*internal/[^)#\s]*\.go)\)`)
+	for name, text := range pages(t) {
+		isForMaintainers := strings.HasPrefix(name, "docs/decisions/") || name == "docs/performance.md"
+		if !strings.HasPrefix(name, "docs/") || isForMaintainers {
+			continue
+		}
+		for _, link := range links.FindAllStringSubmatch(text, -1) {
+			if !slices.Contains(allowed, link[1]) {
+				t.Errorf("%s links to %s; move what users need into the manual or the help", name, link[1])
 			}
 		}
 	}

@@ -22,10 +22,6 @@
 //
 // [Conn.RunNode] connects a node to its cluster. The node's messages are NATS messages, its key-value services are
 // backed by a JetStream bucket, and any NATS client can send it requests (see package [eddy/remote/client]).
-// The services use the bucket eddy_nodes. Both lin-kv and seq-kv are linearizable, even with a cluster of three
-// servers. In lww-kv, the last write wins, and with three servers a read may return an old value while the leader
-// changes. Each timestamp from lin-tso is greater than all earlier ones. Requests that get no reply are not retried.
-// While the server is unreachable, the services reply with error 11, which means that the request had no effect.
 //
 // Client requests, replies and each value in these services are limited by the server's max_payload, unlike the
 // messages between nodes; docs/many-machines.md has the sizes.
@@ -38,42 +34,8 @@
 //
 //	go test -tags check ./internal/remote -run '^$' -bench 'Echo|Messages|Store' -benchtime 3000x
 //
-// # Subjects and permissions
+// # Rules for operators
 //
-// Subjects begin with "eddy.", streams with "EDDY_", and buckets with "eddy_":
-//
-//	eddy.CLUSTER.NODE            client requests to a node
-//	eddy.CLUSTER.NODE.SENDER     messages between nodes
-//	eddy.CLUSTER.NODE.?          checks that only one process has each ID
-//	eddy.inbox.>                 replies
-//	eddy.bench.>, eddy.notice.*  tests and sweeps
-//
-// On your own server, a user with full access needs these subjects:
-//
-//	eddy.>  $JS.>  $KV.eddy_sweeps.>  $KV.eddy_nodes.>  $O.eddy_programs.>
-//
-// To restrict node n1 of the cluster demo to its own name, give its user only these permissions:
-//
-//	publish                  eddy.demo.*.n1  eddy.demo.*.?  eddy.inbox.>
-//	subscribe                eddy.demo.n1  eddy.demo.n1.*  eddy.inbox.>
-//	for a key-value service  $JS.API.>  $KV.eddy_nodes.demo.>
-//
-// # Replaced nodes
-//
-// After a second without contact to its server, a node holds its messages for another second, to find out whether it
-// has been replaced. On a starved machine or a very slow link, such gaps can follow each other, and the node then
-// serves nothing. After a quicker reconnection, it holds them for 0.2 s. These times grow with the round trip to the
-// server. With a NATS cluster, a node whose peers are all down looks for them before it passes messages on, which takes
-// up to four round trips each time.
-//
-// A replaced node exits without handing anything over. Until the servers have dropped their routes to the lost machine,
-// its node may not notice in time that it has reconnected, which is why a replacement must wait. A node's first request
-// to the key-value services waits up to 15 s for its new server to get a copy of them.
-//
-// A replaced node that is cut off may still acknowledge writes, which stay on its disk. When it returns, it is only
-// sure to exit in time if:
-//
-//   - the replacement started at least 10 s after the loss, and later than the old node by the two machines' clocks;
-//   - the replacement and a peer have been in contact for 2 s, and both reply while the old node holds its messages.
-//     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID.
+// "eddy help nats" (cli/help/topics/nats.txt) has the subjects, the permissions that they need, the guarantees of the
+// key-value services, and the conditions under which a replaced node exits. Change that page together with the code.
 package remote

@@ -10,9 +10,9 @@
 //
 // [Grouped] groups the failures of a sweep by their reasons, and [File] is the format in which --json writes a sweep.
 //
-// The package may import the simulator (engine/sim) and its own subpackages: search, which plans runs, and ranking,
-// which compares metrics. It does not depend on how nodes are chosen or started, because each [sim.Simulation] supplies
-// its own nodes.
+// The package may import the simulator (engine/sim), its subpackage search, which plans runs, package explain, and
+// internal/bench/ranking, which extracts the metrics of a run. It does not depend on how nodes are chosen or started,
+// because each [sim.Simulation] supplies its own nodes.
 //
 // # Memory of a sweep
 //

@@ -28,4 +28,28 @@
 //     something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
 //  7. overflow_queue.go, throttle.go, congested.go and gauge.go: what does not fit into a channel, and back-pressure.
+//
+// # A full channel
+//
+// A reply or a timer must neither block its sender nor be rejected, and it must keep its position in the order. So what
+// does not fit into a live actor's channel goes to the mailbox's overflow queue, and until that is empty, so does
+// everything after it. The overflow queue is a second channel, which a short-lived goroutine empties into batches when
+// it fills up. It also holds the backlog of Grow and of large capacities, and the messages of a restarting actor, which
+// keeps them counted against the capacity. With DropOldest, every reply and timer takes this path. A slice behind a
+// lock would need fewer operations, but every handler would take that lock.
+//
+// # How an actor stops without losing a message
+//
+// Messages can be sent to an actor while it is stopping, and each must be handled or rejected. So a sender checks after
+// its send, and empties the channel itself if the actor has terminated. The check reads the length of a second channel,
+// held, which is empty unless the mailbox has overflowed or is closed. A terminating actor adds a token to held, closes
+// its channel done, and passes one tombstone through its queue. It rejects every message that has entered before the
+// tombstone. A sender whose message enters after it finds the token, sees that done is closed, and rejects what is
+// left. The result Stopped is therefore exact: the message was never in the queue. A message's Refuse method may run in
+// the goroutine of any sender. The code is in live_queue.go.
+//
+// Closing the queue would make senders panic. A select over the queue and a stop channel takes 64 ns, a plain send 22
+// ns, and one with the check 28 ns (go test -run '^$' -bench Send ./docs/decisions). Filling the whole queue with
+// tombstones would save the check, but a stop would then take time proportional to the capacity. Look again if a send
+// must wait for two mailboxes, or if a new actor must inherit another's mailbox.
 package kernel

@@ -31,4 +31,19 @@
 // length of a line.
 //
 // docs/decisions/codec.md explains, with measurements, why this package does not simply use a JSON library.
+//
+// # Differences from encoding/json
+//
+// The comment of [Shape] lists the differences in reading a body, and that of [AppendMessage] those in writing one.
+// These rarer cases apply too:
+//
+//   - In an any, an integer beyond ±2^53, or a number beyond the range of a float64, becomes a json.Number.
+//   - Text that is not Unicode, such as "\ud800", is an error in a nested value even if the text is not stored.
+//   - For an embedded struct of an unexported type whose tag has a name, null is an error, and duplicate keys may be
+//     one. Export the type to avoid that.
+//   - [Unmarshal] resets its variable first, so the result has only what the JSON has.
+//   - U+2028 and U+2029 are written without an escape, like the characters of HTML.
+//
+// As for encoding/json, a struct with the tag option format can be neither read nor written, and the option string also
+// reads numbers such as "+1", "NaN" and "Inf".
 package wire

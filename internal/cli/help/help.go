@@ -165,7 +165,7 @@ func (h *Printer) firstLevel(cmd *cobra.Command, dashH bool) string {
 	common := flagSection("Common flags", selected(cmd.LocalFlags(), page.Flags))
 	more := columns([][2]string{
 		{cmd.CommandPath() + " --" + helpAll, "all flags and details"},
-		{program + " help TOPIC", strings.Join(Topics, ", ")},
+		{program + " help TOPIC", strings.Join(mainTopics, ", ")},
 	})
 	return fmt.Sprintf("%s\n\nUsage:\n  %s%s\n\nMore help:\n%s", text, cmd.UseLine(), common, more)
 }
@@ -215,7 +215,7 @@ func (h *Printer) overview(root *cobra.Command) string {
 
 	b.WriteString("\nMore help:\n" + columns([][2]string{
 		{root.Name() + " COMMAND --help", "a command's examples and flags"},
-		{root.Name() + " help TOPIC", strings.Join(Topics, ", ")},
+		{root.Name() + " help TOPIC", strings.Join(mainTopics, ", ")},
 		{root.Name() + " --" + helpAll, "what each of the other commands does"},
 	}))
 	return b.String()

@@ -14,7 +14,15 @@ import (
 )
 
 // Topics names the pages in help/topics. Their flags are those of the sim command.
-var Topics = []string{"faults", "actors", "seeds", "actions", "sql", "limits"}
+var Topics = slices.Concat(mainTopics, referenceTopics)
+
+var (
+	// mainTopics are named in the first level of the help, which has one line for them.
+	mainTopics = []string{"faults", "actors", "seeds", "actions", "sql", "limits"}
+
+	// referenceTopics hold the exact rules to which the manual refers. The complete help lists them too.
+	referenceTopics = []string{"views", "certainty", "ranking", "programs", "anomalies", "nats"}
+)
 
 // Topic returns the page of one of the [Topics].
 func (pages Pages) Topic(name string) Page {

@@ -19,12 +19,5 @@
 //	receive.go   reassembly and flow control       segment.go      packets as shown in diagrams
 //	names.go     calls and messages in packets     hpack.go        HTTP/2 headers
 //
-// # Faults and traces
-//
-// TCP retransmits after 200 ms, 400 ms and so on. With --nemesis loss, its data therefore arrives late but in order,
-// whereas lost UDP datagrams never arrive.
-//
-// A packet's type consists of the listening port and any HTTP request, gRPC method or Raft message that Eddy recognises
-// in it. For example, eddy trace --type 'tcp 2380' lists the traffic on etcd's peer port, and --type MsgVote lists the
-// votes. The messages-per-operation metric excludes packets.
+// "eddy help programs" (cli/help/topics/programs.txt) describes how packets appear under faults and in traces.
 package sockets

@@ -49,16 +49,6 @@
 //
 // # Suspected exits
 //
-// Eddy examines each node whose last operation timed out, apart from the one that Maelstrom names. The node has exited
-// if its log ends with an uncaught error, or with the same last line as the log of the named node, apart from numbers.
-// A line that also occurs earlier does not count. Otherwise it has stopped replying, and may only be waiting for a dead
-// peer. In JSON, the kinds of these problems are exit and silence, both with "suspected": true.
-//
-// So a node that survives the exception of one thread, and then hangs, counts as exited. The report, the summary and
-// --follow use the same list, which begins with the earliest exit. For a node that logs no times or messages, that
-// order goes by the first request that it left unanswered, so it can be wrong if a message that needs no reply has
-// killed the node.
-//
-// Eddy lists no exits for a test that is still running or was killed, or that Maelstrom did not finish. The report then
-// warns of an uncaught error in a node's log, and eddy trace --level fatal lists the panics.
+// "eddy help views" (cli/help/topics/views.txt) has the rules by which Eddy infers the exits that Maelstrom does not
+// name.
 package maelstrom

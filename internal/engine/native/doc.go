@@ -61,14 +61,8 @@
 // A program that does not wait is stopped at the limits in process.go. The verdict is then unknown and names the limit.
 // Only the limits on CPU time and on a blocked system call depend on the machine.
 //
-// These calls are not supported: multicast, broadcast, raw and netlink sockets, urgent data, rare socket options,
-// kernel timers, CPU-time clocks, io_uring, and direct use of epoll (as in gnet), sendfile or splice on sockets. The
-// method File, net.FileConn, net.FileListener, blocking mode, poll and buffer sizes work, and Unix sockets follow
-// unix(7).
-//
-// Unlike on Linux, TCP has no congestion control, its buffers fill at slightly different sizes, and TCP_INFO holds only
-// the state. It splits and joins writes at boundaries drawn from the seed. GOMAXPROCS stays 1, files have real
-// modification times, ulimit -n limits the open files, and /proc/PID is missing.
+// "eddy help programs" (cli/help/topics/programs.txt) lists the calls that are not supported, and the differences from
+// Linux.
 //
 // # The protocol
 //

@@ -3,38 +3,7 @@
 // The shape of a topic's facts selects its chart, so the package knows no service. Times are in µs since the start of
 // the run.
 //
-// # The charts
-//
-// A bracket runs from the end of the faults until every node has all that existed then, or until all agree. A sum
-// cannot show which adds a node has, so its bracket ends when each node has once matched the acknowledged sum, and is
-// drawn only if all match it in the end. The shape of a fact selects its chart:
-//
-//   - About is FactLearned or begins with +: how many items each node is missing.
-//   - Value is a number: that number for each node, or for each node and Peer.
-//   - FactSent with a range, and FactAcked: the items that each link has in flight.
-//   - Value has a few different texts: a coloured band for each node.
-//   - Any other shape: how often each node has recorded it.
-//
-// These rules apply to the charts:
-//
-//   - If several actors of a node record the same number, text, decision or link, as shards do, each actor gets a row.
-//     Items and counts are those of all its actors together.
-//   - Value and Last identify an item; with First, a fact covers that Value's items in the range. Items that no two
-//     nodes share are counted. A restarted node is taken to have lost its items, unless it has a journal and does not
-//     record them again.
-//   - A fact with only Last is drawn as a number.
-//   - Eddy's links count their items in flight. For other links, and in traces of earlier releases, the chart shows the
-//     unacknowledged sequence numbers, which may include items that the link has skipped.
-//   - Decisions and facts with at most 30 different texts are bands, which end when their actor stops or restarts. If
-//     the values are nodes, another band shows the choice of the majority, not counting paused nodes and cut links.
-//   - A read or a poll is compared with the updates that had been acknowledged when it began. A poll shows only the
-//     keys that its client is assigned.
-//   - The chart of actors comes from the records, or else from the metrics. If handlers take no time, it counts
-//     messages.
-//   - A page draws at most 40 topics, 2 million facts, and 200 rows in a chart.
-//
-// The charts of items and links need a complete trace without sampling. They assume that every node should have every
-// item, so a cache appears to be missing some.
+// "eddy help views" (cli/help/topics/views.txt) has the rules of the charts. Change that page together with the code.
 package series
 
 import (

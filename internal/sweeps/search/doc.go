@@ -4,14 +4,9 @@
 // Strategies have no knowledge of the services. They see only the options and, in the case of coverage, the messages
 // that nodes receive.
 //
-//	random      consecutive seeds with the given options
-//	mixed       ten runs that are short or have few operations, then such runs alternating with random ones
-//	swarm       each seed draws the faults, their rates and durations, the cluster size and the time
-//	            (Groce, Zhang, Eide, Chen, Regehr: Swarm testing, ISSTA 2012)
-//	priorities  each seed delays some links for a while, so that other messages arrive first (after Burckhardt, Kothari,
-//	            Musuvathi, Nagarakatte: A randomized scheduler with probabilistic guarantees, ASPLOS 2010)
-//	coverage    swarm, but runs that reach new states are kept and varied: from a random moment on, they continue with
-//	            another seed
+// "eddy help seeds" (cli/help/topics/seeds.txt) describes each strategy. The strategy swarm follows Groce, Zhang, Eide,
+// Chen and Regehr ("Swarm testing", ISSTA 2012). The strategy priorities is modelled on Burckhardt, Kothari, Musuvathi
+// and Nagarakatte ("A randomized scheduler with probabilistic guarantees", ASPLOS 2010).
 //
 // [Exhaustive] enumerates all ordered runs within bounds.
 package search

@@ -46,4 +46,23 @@
 //
 // The flags -old and -new apply too. List an intended change in accepted_test.go, with its reason. Unless both versions
 // make the same run of a seed, a difference again has to show with six of eight seeds.
+//
+// # Making a release
+//
+// After a release, take these steps:
+//
+//  1. Add its commit to commits.txt in this directory.
+//  2. Name it as the last release in docs/upgrade.md and docs/upgrade/older.md. Move the steps for stored data to the
+//     latter, delete the others, and begin a new section in CHANGELOG.md.
+//  3. Store its journals, runs and recordings with "go test -tags check ./internal/test/released -run Open/COMMIT
+//     -record".
+//  4. Build the archives with "task dist".
+//
+// Before the first publication, give the module the path of its repository with tools/rename. The command cmd/eddyvet
+// is a module of its own, and a project from eddy new requires it at Eddy's version. So every release needs two tags,
+// and its major version must be 0 or 1:
+//
+//	git tag v0.1.0
+//	git tag cmd/eddyvet/v0.1.0
+//	git push --atomic origin HEAD v0.1.0 cmd/eddyvet/v0.1.0
 package released

@@ -5,37 +5,11 @@
 // Transactions read and write keys that hold either registers, where a write replaces the value ([Registers]), or
 // lists, where a write appends an element ([Lists]). Each value is written to a key at most once, so a read identifies
 // the write that it saw. This yields dependencies between transactions, as defined by Adya ("Weak Consistency: A
-// Generalized Theory and Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999):
+// Generalized Theory and Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999).
 //
-//	ww        T2 overwrote a value that T1 wrote
-//	wr        T2 read a value that T1 wrote
-//	rw        T2 overwrote a value that T1 read
-//	process   the same process ran T1 before T2
-//	realtime  T1 completed before T2 was invoked
-//
-// A cycle of dependencies is an anomaly. The names and definitions follow Elle (Kingsbury and Alvaro, "Elle: Inferring
-// Isolation Anomalies from Experimental Observations", VLDB 2020):
-//
-//	G0                  a cycle of ww dependencies (dirty write)
-//	G1c                 a cycle of ww and wr dependencies, with at least one wr (circular information flow)
-//	G-single-item       a cycle with exactly one rw dependency (read skew)
-//	G-nonadjacent-item  a cycle with several rw dependencies, no two of them adjacent
-//	G2-item             a cycle with adjacent rw dependencies (write skew)
-//
-// The suffix -process or -realtime means that the cycle also needs a dependency of that kind. Other anomalies concern a
-// single transaction, a pair of transactions, or a key:
-//
-//	internal            a read contradicts an earlier read or write of the same transaction
-//	future-read         a transaction reads a value that it writes only later
-//	G1a                 a transaction reads a value of a failed transaction (aborted read)
-//	G1b                 a transaction reads a value that its writer overwrote in the same transaction
-//	                    (intermediate read)
-//	unwritten-read      a transaction reads a value that no transaction wrote
-//	dirty-update        a transaction appends to a list after an element of a failed transaction
-//	lost-update         several transactions read the same version of a key and then write the key
-//	duplicate-elements  a list holds an element more often than it was appended
-//	incompatible-order  neither of two lists read from a key is a prefix of the other
-//	cyclic-versions     the version order of a key, inferred from reads that precede writes, has a cycle
+// The names and definitions of the anomalies follow Elle (Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies
+// from Experimental Observations", VLDB 2020). "eddy help anomalies" (cli/help/topics/anomalies.txt) defines each
+// dependency and each anomaly.
 //
 // [Check] returns the anomalies, the violated models, and the shortest cycle of each kind with an explanation. Names
 // and verdicts match Elle's with Maelstrom's options. The differences are listed in docs/verdicts.md, and
