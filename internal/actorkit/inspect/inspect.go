@@ -36,7 +36,7 @@ type Limits struct {
 	// Once is for the state of an actor in a simulation or a replay that is stopped. A struct to which several pointers
 	// lead is rendered only the first time. No other actor is running, so a struct with a lock or an atomic value is
 	// rendered too. The program may have other goroutines, so the renderer takes the struct's mutexes, and leaves the
-	// struct out if one of them is locked.
+	// struct out if one of them is locked. A client's request is rendered with its ID.
 	Once bool
 }
 
@@ -273,6 +273,10 @@ func (r *renderer) separate() {
 
 // fields appends the fields of a struct. An embedded request is flattened, because it is all that most messages hold.
 func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
+	if s.request && r.limits.Once { // The record of a message has the ID already, but a state does not.
+		r.requestID(v.FieldByName("origin"))
+	}
+
 	for i := range s.fields {
 		field := &s.fields[i]
 		value := v.Field(field.index)
@@ -303,6 +307,19 @@ func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
 		r.shaped(value, shape, depth+1)
 		r.end = end
 	}
+}
+
+// requestID appends the ID of a client's request as a field, given its origin. A peer's request gets none, because its
+// ID in a trace is not made from its msg_id.
+func (r *renderer) requestID(origin reflect.Value) {
+	from := origin.FieldByName("from").String()
+	if !strings.HasPrefix(from, "c") || !origin.FieldByName("wantsReply").Bool() || r.full() {
+		return
+	}
+
+	r.separate()
+	r.out = append(r.out, `"ID":`...)
+	r.text(from + "/" + strconv.FormatInt(origin.FieldByName("id").Int(), 10))
 }
 
 func (r *renderer) list(v reflect.Value, depth int) {

@@ -17,6 +17,7 @@ type shape struct {
 	omitted bool
 	shared  bool // see [shared]
 	special bool // renderer.special may handle the type
+	request bool // the type is a node.Request
 	fields  []fieldShape
 }
 
@@ -41,6 +42,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	}
 
 	made.shared = shared(t)
+	made.request = t.PkgPath() == modpath.Node && strings.HasPrefix(t.Name(), "Request[")
 	switch t.PkgPath() {
 	case "time", modpath.Actor, "errors", "fmt", modpath.Disk:
 		made.special = true
