@@ -10,6 +10,7 @@ import (
 	"eddy/internal/show/top"
 	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/critical"
 	"eddy/internal/traceview/overview"
 	"eddy/internal/traceview/slowest"
 	"eddy/workload/checker"
@@ -58,7 +59,7 @@ func TestEveryToolShowsTheSameRejections(t *testing.T) {
 		t.Errorf("with %d rejections, the summary has %+v", rejected, nodes)
 	}
 	for _, r := range decoded[slowest.Report](t, eddytest.Output(t, "trace --json --slowest 20 "+dir)).Requests {
-		if r.Parts[slowest.Admission] == 0 || r.Parts[slowest.Pipe]+r.Parts[slowest.Network]+r.Parts[slowest.Unexplained] > 0 {
+		if r.Parts[critical.Admission] == 0 || r.Parts[critical.Pipe]+r.Parts[critical.Network]+r.Parts[critical.Unexplained] > 0 {
 			t.Errorf("%s has the parts %v", r.ID, r.Parts)
 		}
 	}

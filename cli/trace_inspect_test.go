@@ -19,6 +19,7 @@ import (
 	"eddy/internal/show/top"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
+	"eddy/internal/traceview/critical"
 	"eddy/internal/traceview/overview"
 	"eddy/internal/traceview/slowest"
 	"eddy/trace"
@@ -28,27 +29,27 @@ func TestSlowestRequestsAreExplainedByTheRightParts(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		flags, strategy string
-		parts           []slowest.Part
+		parts           []critical.Part
 	}{
-		{"g-counter", "--strategy seq-kv", []slowest.Part{slowest.Network}},
-		{"broadcast", "--strategy flood", []slowest.Part{slowest.HeadOfLine}},
+		{"g-counter", "--strategy seq-kv", []critical.Part{critical.Network}},
+		{"broadcast", "--strategy flood", []critical.Part{critical.HeadOfLine}},
 		{"broadcast --service-time 5ms", "--data simulated",
-			[]slowest.Part{slowest.Mailbox, slowest.Handler, slowest.Disk}},
-		{"lin-kv --concurrency 2n", "--data simulated", []slowest.Part{slowest.Network, slowest.Timer, slowest.Disk}},
-		{"echo --nemesis pause --pause-targets all --nemesis-interval 0.3", "", []slowest.Part{slowest.Pipe}},
+			[]critical.Part{critical.Mailbox, critical.Handler, critical.Disk}},
+		{"lin-kv --concurrency 2n", "--data simulated", []critical.Part{critical.Network, critical.Timer, critical.Disk}},
+		{"echo --nemesis pause --pause-targets all --nemesis-interval 0.3", "", []critical.Part{critical.Pipe}},
 	} {
 		report := decoded[slowest.Report](t,
 			eddytest.Output(t, "trace --slowest 10 --json", eddytest.TracedRun(t, c.flags, c.strategy)))
 		if len(report.Requests) != 10 {
 			t.Fatalf("%s: %d requests", c.flags, len(report.Requests))
 		}
-		total := make(map[slowest.Part]time.Duration)
+		total := make(map[critical.Part]time.Duration)
 		for i, r := range report.Requests {
 			var sum time.Duration
 			for part, took := range r.Parts {
 				sum, total[part] = sum+took, total[part]+took
 			}
-			if sum != r.Latency || r.Parts[slowest.Unexplained] > r.Latency/10 || i > 0 &&
+			if sum != r.Latency || r.Parts[critical.Unexplained] > r.Latency/10 || i > 0 &&
 				r.Latency > report.Requests[i-1].Latency {
 				t.Errorf("%s: %s took %v, with the parts %v", c.flags, r.ID, r.Latency, r.Parts)
 			}

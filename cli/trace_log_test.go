@@ -16,6 +16,7 @@ import (
 	"eddy/internal/stored"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/traceview/critical"
 	"eddy/internal/traceview/slowest"
 	"eddy/trace"
 )
@@ -45,7 +46,7 @@ func TestSlowestShowsWhatAHandlerDidUntilItsDeadline(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := found.Requests[0]
-		if slept := min(sleep, r.Latency); r.Parts[slowest.Timer] != slept || r.Parts[slowest.Network] != r.Latency-slept {
+		if slept := min(sleep, r.Latency); r.Parts[critical.Timer] != slept || r.Parts[critical.Network] != r.Latency-slept {
 			t.Errorf("with a sleep of %v, the parts of %v are %v", sleep, r.Latency, r.Parts)
 		}
 	}

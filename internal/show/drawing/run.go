@@ -34,6 +34,9 @@ func Of(run *model.Run, part Span, workloads workload.Workloads) (*picture.Page,
 	if isEmpty && !couldNotRun {
 		return nil, errors.New("there is nothing to draw. " + run.HowToTrace())
 	}
+	if err := markHolds(page, run, part); err != nil {
+		return nil, err
+	}
 	if dir := run.Files().Dir; dir != "" {
 		err = MarkFutures(page, dir, part)
 	}

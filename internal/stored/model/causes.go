@@ -190,6 +190,27 @@ func (c *Causes) Calls() iter.Seq[string] {
 	}
 }
 
+// EachRequest calls each for the wanted requests that the actor rpc has sent, with the message that began the call and
+// the actor that sent it. It omits the later requests of a call that consists of several, and repeats a request that
+// was retransmitted. The order is random.
+func (c *Causes) EachRequest(wanted func(node string, msgID int64) bool,
+	each func(node string, msgID int64, call, caller string),
+) {
+	for cause, q := range c.requests {
+		if !wanted(q.node, q.msgID) {
+			continue
+		}
+
+		// The cause of a retransmission is a timer, which the call or the previous retransmission has set.
+		for n := 0; cause.series != nil && c.callers[cause] == "" && n < chainMax; n++ {
+			cause, _ = c.causeOf(cause)
+		}
+		if caller := c.callers[cause]; caller != "" {
+			each(q.node, q.msgID, cause.String(), caller)
+		}
+	}
+}
+
 // Caller returns the actor on whose behalf the actor rpc has handled a message, or "" if that is unknown.
 func (c *Causes) Caller(message string) string {
 	for cause := range c.Chain(message) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/critical"
 	"eddy/internal/traceview/timeline"
 	"eddy/workload/report"
 )
@@ -45,6 +46,9 @@ func (r *Report) WriteText(w io.Writer) error {
 			}
 			p.Line("  %s: the largest part is %s, %s: %s", request.ID, s.Part, total, where)
 		}
+		for _, line := range request.Waits {
+			p.Line("  %s: %s", request.ID, line)
+		}
 		if request.Late {
 			p.Line("  %s: its client had timed out before the reply; outcome: %s", request.ID, request.Outcome)
 		}
@@ -70,8 +74,8 @@ func (r *Report) WriteText(w io.Writer) error {
 
 // rows returns the heading and the cells of the table. It omits the columns of rare parts that no request has.
 func (r *Report) rows() [][]string {
-	shown := slices.DeleteFunc(slices.Clone(parts), func(part Part) bool {
-		isRare := part == Admission || part == Pause
+	shown := slices.DeleteFunc(slices.Clone(critical.Parts), func(part critical.Part) bool {
+		isRare := part == critical.Admission || part == critical.Held || part == critical.Pause
 		hasPart := func(request *Request) bool { return request.Parts[part] > 0 }
 		return isRare && !slices.ContainsFunc(r.Requests, hasPart)
 	})
@@ -106,19 +110,19 @@ func (r *Report) rows() [][]string {
 }
 
 // dominant finds the largest part of the latency, sums its segments by their place, and returns the largest sum.
-func (r *Request) dominant() (largest Segment, steps int) {
+func (r *Request) dominant() (largest critical.Segment, steps int) {
 	type sum struct {
 		took  time.Duration
 		steps int
 	}
-	sums := make(map[Segment]sum)
-	part := slices.MaxFunc(parts, func(a, b Part) int { return cmp.Compare(r.Parts[a], r.Parts[b]) })
+	sums := make(map[critical.Segment]sum)
+	part := slices.MaxFunc(critical.Parts, func(a, b critical.Part) int { return cmp.Compare(r.Parts[a], r.Parts[b]) })
 
 	for _, s := range r.Path {
 		if s.Part != part {
 			continue
 		}
-		key := Segment{Part: s.Part, Where: s.Where}
+		key := critical.Segment{Part: s.Part, Where: s.Where}
 		total := sum{sums[key].took + s.Took, sums[key].steps + 1}
 		sums[key] = total
 		if total.took > largest.Took {

@@ -4,16 +4,19 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/traceview/critical"
 )
 
 func TestLargestPartAgreesWithTheTable(t *testing.T) {
 	const ms = time.Millisecond
 	request := &Request{
-		ID: "c1/1", Latency: 12 * ms, Parts: map[Part]time.Duration{Pipe: 7 * ms, Handler: 5 * ms},
-		Path: []Segment{
-			{Part: Pipe, Where: "n1 stdin", Took: 3 * ms},
-			{Part: Handler, Where: "n1 store", Took: 5 * ms},
-			{Part: Pipe, Where: "n1 stdout", Took: 4 * ms},
+		ID: "c1/1", Latency: 12 * ms,
+		Parts: map[critical.Part]time.Duration{critical.Pipe: 7 * ms, critical.Handler: 5 * ms},
+		Path: []critical.Segment{
+			{Part: critical.Pipe, Where: "n1 stdin", Took: 3 * ms},
+			{Part: critical.Handler, Where: "n1 store", Took: 5 * ms},
+			{Part: critical.Pipe, Where: "n1 stdout", Took: 4 * ms},
 		},
 	}
 	var text strings.Builder

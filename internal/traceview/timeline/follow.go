@@ -17,6 +17,7 @@ import (
 	"eddy/internal/explain/stores"
 	"eddy/internal/logformat/logline"
 	"eddy/internal/stored/model"
+	"eddy/internal/traceview/critical"
 	"eddy/internal/workloadkit/exits"
 	"eddy/internal/workloadkit/faults"
 	"eddy/trace"
@@ -48,7 +49,8 @@ type Step struct {
 	fact string // the kind of state change
 	name string // the message's name in the network's journal, if it leaves the node
 
-	isWork bool // an actor of the program took this step as a cause or an effect of the followed message
+	isWork   bool // an actor of the program took this step as a cause or an effect of the followed message
+	isShared bool // the step is on the critical path of the followed request, but is not among its effects
 
 	isPlain  bool           // the step is a plain line of the log
 	timing   logline.Timing // how the time of a log line is known
@@ -113,6 +115,11 @@ type Timeline struct {
 	Nodes    int     `json:"nodes,omitempty"`
 	Missing  []Cause `json:"missing,omitempty"` // why the other nodes do not have it
 	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
+
+	// These fields describe the critical path of a client's request.
+	Holds    []critical.Hold    `json:"holds,omitempty"`
+	Attempts []critical.Attempt `json:"attempts,omitempty"`
+	waits    []string           // the lines of the conclusion about them
 
 	// Conclusion states what became of the subject, one line each. Faults lists the faults during the steps.
 	Conclusion []string    `json:"conclusion,omitempty"`
@@ -543,7 +550,8 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 }
 
 // followMessage collects the causes and effects of a message. It stops at
-// ticks, because each tick causes all later ones.
+// ticks, because each tick causes all later ones. If an actor has held a client's request, it adds the request's
+// critical path.
 func followMessage(m *model.Run, id string) (*Timeline, error) {
 	r := m.Files()
 	family, err := familyOf(m, id)
@@ -551,15 +559,28 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 		return nil, err
 	}
 
+	path, err := pathOf(m, id)
+	if err != nil {
+		return nil, err
+	}
+
 	s := &Timeline{Of: id}
+	if path != nil {
+		s.Holds = path.Holds
+		s.Attempts = path.Attempts
+		s.waits = DescribeWaits(path, true)
+	}
+
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
-		if !family.includes(e) && !repliesTo(e, id) {
+		isRelated := family.includes(e) || repliesTo(e, id)
+		if !isRelated && (len(s.Holds) == 0 || !path.Includes(e)) {
 			return nil
 		}
 
 		step := stepOf(e)
 		step.isWork = !isRuntime(e.Actor)
+		step.isShared = !isRelated
 		if e.Actor == trace.Stdout {
 			sent[step.ID] = e.At
 		}

@@ -64,6 +64,10 @@ func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
 			report.Clip(replyWords(x)), report.Seconds(x.Replied))
 	}
 
+	for _, line := range s.waits {
+		s.conclude("  %s", line)
+	}
+
 	if during := m.Affecting(x.Node, x.Began, x.Ended); during != nil {
 		// A fault of the node itself is more relevant than one that has only hit its messages.
 		slices.SortStableFunc(during, func(a, b faults.Fault) int {

@@ -86,6 +86,9 @@ func (s *Timeline) resourcesOf(m *model.Run, f *family) (all []*resource, own ui
 	actors := make(map[[2]string]*resource)
 	usesStore := false
 	for _, step := range s.Steps {
+		if step.isShared { // A batch does the work of other requests by design.
+			continue
+		}
 		if key := [2]string{step.Node, step.Actor}; !isRuntime(step.Actor) && actors[key] == nil {
 			actors[key] = &resource{name: prose.ShortName(step.Node) + " " + prose.ShortName(step.Actor), focus: -1}
 			all = append(all, actors[key])

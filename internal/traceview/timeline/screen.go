@@ -108,7 +108,7 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 	if s.showsInterleaving() {
 		limit = min(limit, sharedLinesMax-linesOf(s.interleaving.resources))
 	}
-	limit = cmp.Or(s.lines, limit)
+	limit = cmp.Or(s.lines, max(limit-len(s.waits), limit/2))
 
 	steps := s.withPlainLines()
 	for level := allSteps; level <= withoutArrivals; level++ {

@@ -1,12 +1,12 @@
-package slowest
+package critical
 
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/base/jsontext"
 	"eddy/internal/stored/model"
 	"eddy/trace"
 )
@@ -21,6 +21,7 @@ type event struct {
 	node, actor      string
 	id, cause, from  string
 	peer             string // at the edge of a node: the sender or the receiver
+	call             *call  // the call that the message belongs to, if the actor rpc has handled or sent it
 }
 
 func (e *event) end() time.Duration { return e.at + e.took + e.paused }
@@ -34,8 +35,10 @@ type nodeKey struct{ node, name string }
 // flight is the time of a message in the network.
 type flight struct{ sent, received time.Duration }
 
-// events holds everything that happened while one of the slow requests was open.
+// events holds everything that happened while one of the requests was open.
 type events struct {
+	open spans
+
 	handlers map[nodeKey][]*event // by actor, and with an empty name for the whole node; sorted by their end
 	byID     map[nodeKey]*event   // handlers, by the ID of the message
 	read     map[nodeKey][]*event // records of stdin, by ID; a duplicated message has several
@@ -48,51 +51,103 @@ type events struct {
 	hasPauses bool
 	// sampledFrom is the time from which the journal has only a sample of the messages, or 0.
 	sampledFrom time.Duration
+	// isPartial is set if records are missing from the trace.
+	isPartial bool
+
+	calls    map[callKey]*call
+	failures map[nodeKey][]*Attempt // by actor
+	// lostRequests holds the IDs of all copies of each request to a service of which one was lost. Such a request may
+	// have been sent before the open spans.
+	lostRequests map[callKey][]string
 }
 
-func readEvents(m *model.Run, requests []*Request) (*events, error) {
-	all := &events{
-		handlers: make(map[nodeKey][]*event),
-		byID:     make(map[nodeKey]*event),
-		read:     make(map[nodeKey][]*event),
-		written:  make(map[string]*event),
-		flights:  make(map[string][]flight),
-		requests: make(map[string]*event),
-		effects:  make(map[nodeKey][]*event),
+func newEvents(open spans) *events {
+	return &events{
+		open:         open,
+		handlers:     make(map[nodeKey][]*event),
+		byID:         make(map[nodeKey]*event),
+		read:         make(map[nodeKey][]*event),
+		written:      make(map[string]*event),
+		flights:      make(map[string][]flight),
+		requests:     make(map[string]*event),
+		effects:      make(map[nodeKey][]*event),
+		calls:        make(map[callKey]*call),
+		failures:     make(map[nodeKey][]*Attempt),
+		lostRequests: make(map[callKey][]string),
 	}
+}
+
+// readNodes reads the records of the open spans, and then what the network did with their messages.
+func (all *events) readNodes(m *model.Run) error {
 	if m.Files().Untraced() {
-		return all, nil
-	}
-
-	open := spansOf(requests)
-	_, err := m.Files().Records(func(e *trace.Record) error {
-		all.hasPauses = all.hasPauses || e.Paused > 0
-		if (e.Handled() || e.Crossing()) && open.overlap(e.At-e.PausedWaiting-e.Waited, e.At+e.Took+e.Paused) {
-			all.add(e)
-		}
 		return nil
-	})
-	if err != nil {
-		return nil, err
 	}
 
+	if _, err := m.Visit(trace.Visitor{Record: all.addRecord}); err != nil {
+		return err
+	}
 	for _, handlers := range all.handlers {
 		slices.SortStableFunc(handlers, func(a, b *event) int {
 			return cmp.Or(cmp.Compare(a.end(), b.end()), cmp.Compare(a.clock, b.clock))
 		})
 	}
-	return all, all.readFlights(m, open)
-}
 
-// readFlights records the time in the network of each message to a node that overlaps one of the open spans.
-func (all *events) readFlights(m *model.Run, open spans) error {
-	return m.Messages(func(message *model.Message) error {
-		if message.Delivered && wire.IsNode(message.Dest) && open.overlap(message.At, message.Ended) {
+	err := m.Messages(func(message *model.Message) error {
+		if message.Delivered && wire.IsNode(message.Dest) && all.open.overlap(message.At, message.Ended) {
 			name := message.Name()
 			all.flights[name] = append(all.flights[name], flight{message.At, message.Ended})
 		}
+		all.addMessage(message)
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+
+	causes, err := m.Causes()
+	if err != nil {
+		return err
+	}
+	all.findCallers(causes)
+
+	gaps, err := m.Gaps()
+	all.isPartial = gaps != ""
+	all.sampledFrom = m.Files().Sampled
+	return err
+}
+
+// addRecord takes the next record of any time.
+func (all *events) addRecord(r *trace.Record) error {
+	all.hasPauses = all.hasPauses || r.Paused > 0
+	if len(all.lostRequests) > 0 && r.Actor == trace.Stdout && wire.IsService(r.Dest) {
+		key := callKey{r.Node, numberIn(r.BodyText(), "msg_id")}
+		if ids, isLost := all.lostRequests[key]; isLost {
+			all.lostRequests[key] = append(ids, string(r.ID))
+		}
+	}
+
+	switch {
+	case !all.open.overlap(r.At-r.PausedWaiting-r.Waited, r.At+r.Took+r.Paused):
+	case r.Handled() || r.Crossing():
+		all.add(r)
+	case r.Actor == model.RPC && r.Kind == trace.Timeout:
+		all.addTimeout(r)
+	}
+	return nil
+}
+
+// replyID returns the ID of a service's reply to a node's request.
+func replyID(service, node string, msgID int64) string {
+	return service + "/" + node + "-" + strconv.FormatInt(msgID, 10)
+}
+
+// departure returns the record of stdout that led to a record of stdin: the same message, or the request to which a
+// service replies. It returns nil for a client's message.
+func (all *events) departure(arrival *event) *event {
+	if wire.IsClient(arrival.peer) {
+		return nil
+	}
+	return cmp.Or(all.written[arrival.id], all.requests[arrival.id])
 }
 
 func (all *events) add(r *trace.Record) {
@@ -113,6 +168,9 @@ func (all *events) add(r *trace.Record) {
 		peer:          cmp.Or(r.Src, r.Dest),
 	}
 
+	if e.actor == model.RPC || (e.actor == trace.Stdout && e.from == model.RPC) {
+		all.addToCall(e, r)
+	}
 	if e.cause != "" && e.actor != trace.Stdin {
 		cause := nodeKey{e.node, e.cause}
 		all.effects[cause] = append(all.effects[cause], e)
@@ -128,8 +186,7 @@ func (all *events) add(r *trace.Record) {
 			all.handlers[key] = append(all.handlers[key], e)
 		}
 	case wire.IsService(e.peer):
-		msgID := jsontext.Field(r.BodyText(), "msg_id")
-		all.requests[e.peer+"/"+e.node+"-"+string(msgID)] = e
+		all.requests[replyID(e.peer, e.node, numberIn(r.BodyText(), "msg_id"))] = e
 	case wire.IsClient(e.peer):
 		all.written[r.Name()] = e
 		all.written[e.cause] = e // --trace-body may have cut off the field that the name is made from
@@ -161,11 +218,11 @@ type spans []flight
 const slack = 10 * time.Millisecond
 
 // spansOf returns the times at which at least one of the requests was open.
-func spansOf(requests []*Request) (merged spans) {
-	byStart := slices.SortedFunc(slices.Values(requests), func(a, b *Request) int { return cmp.Compare(a.At, b.At) })
-	for _, r := range byStart {
-		from := r.At - slack
-		to := r.At + r.Latency + slack
+func spansOf(requests []*model.Request) (merged spans) {
+	bySending := func(a, b *model.Request) int { return cmp.Compare(a.Sent, b.Sent) }
+	for _, q := range slices.SortedFunc(slices.Values(requests), bySending) {
+		from := q.Sent - slack
+		to := end(q) + slack
 		if last := len(merged) - 1; last >= 0 && from <= merged[last].received {
 			merged[last].received = max(merged[last].received, to)
 		} else {

@@ -1,4 +1,4 @@
-package slowest
+package critical
 
 import (
 	"slices"
@@ -6,7 +6,6 @@ import (
 
 	"eddy/internal/stored/model"
 	"eddy/internal/test/tracetest"
-	"eddy/trace"
 )
 
 func TestPathEntersOnlyActorsThatRecordedCausesLeadTo(t *testing.T) {
@@ -33,11 +32,16 @@ func TestPathEntersOnlyActorsThatRecordedCausesLeadTo(t *testing.T) {
 		{"worker with another job", front + passed + `"front/work/1"` + "\n" + running + `"front/work/1"` + ofFront, false},
 		{"worker with the request's job", front + running + `"front/work/1","cause":"c1/1"` + ofFront, true},
 	} {
-		report, err := Find(model.Of(tracetest.Told(t, map[string]string{"n0": request + c.records}, journal)), 1, trace.Filter{})
+		m := model.Of(tracetest.Told(t, map[string]string{"n0": request + c.records}, journal))
+		requests, err := m.Requests()
 		if err != nil {
 			t.Fatal(err)
 		}
-		path := report.Requests[0].Path
+		paths, _, err := Find(m, requests)
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := paths[0].Segments
 		if slices.ContainsFunc(path, func(s Segment) bool { return s.Part != Unexplained }) != c.isBlamed {
 			t.Errorf("%s: the path is %+v", c.name, path)
 		}

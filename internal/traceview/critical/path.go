@@ -1,4 +1,4 @@
-package slowest
+package critical
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/stored/model"
 	"eddy/internal/workloadkit/faults"
 	"eddy/trace"
 )
@@ -16,36 +17,81 @@ import (
 // walk goes backwards along the critical path of one request.
 type walk struct {
 	*events
-	request *Request
-	cursor  time.Duration // everything after this time has been assigned to a part
-	floor   time.Duration // the walk does not go below this time
-	visited map[*event]bool
-	isHeld  bool // a fault has paused a process while the request was open
+	stretch
+	request   *model.Request
+	path      *Path
+	delivered time.Duration // when the network passed the request to the node
+	cursor    time.Duration // everything after this time has been assigned to a part
+	floor     time.Duration // the walk does not go below this time
+	isPaused  bool          // a fault has paused a process while the request was open
+
+	steps    []*event // the visited events, starting with the latest
+	visited  map[*event]bool
+	timers   map[timerKey]bool // the actors' own timers that the walk has passed
+	attempts map[*Attempt]bool // true for the calls on the path
 }
 
-// explain fills in the path and the parts of a request.
-func (all *events) explain(r *Request, injected faults.List) {
-	r.Parts = make(map[Part]time.Duration)
-	for _, part := range parts {
-		r.Parts[part] = 0
+// timerKey identifies the ticks of an actor that have the same type.
+type timerKey struct{ node, actor, typ string }
+
+// explain fills in a path.
+func (all *events) explain(m *model.Run, p *Path) {
+	p.Parts = make(map[Part]time.Duration)
+	for _, part := range Parts {
+		p.Parts[part] = 0
 	}
 
-	w := &walk{events: all, request: r, cursor: r.At + r.Latency, floor: r.delivered, visited: make(map[*event]bool)}
+	q := p.Request
+	w := &walk{
+		events:    all,
+		request:   q,
+		path:      p,
+		delivered: m.DeliveryOf(q.Number).Ended,
+		cursor:    end(q),
+		visited:   make(map[*event]bool),
+		timers:    make(map[timerKey]bool),
+		attempts:  make(map[*Attempt]bool),
+	}
+	w.floor = w.delivered
 	isPause := func(f *faults.Fault) bool { return f.Kind == faults.Pause }
-	w.isHeld = len(injected.During(r.At, w.cursor).Where(isPause)) > 0
+	w.isPaused = len(m.Faults().During(q.Sent, w.cursor).Where(isPause)) > 0
 
-	w.take(Network, r.replied, r.replier+" to the client")
-	reply := cmp.Or(all.written[r.reply], all.written[r.ID])
-	read := all.read[nodeKey{r.Node, r.ID}]
+	w.take(Network, q.Replied, p.replier+" to the client")
+	reply := cmp.Or(all.written[p.reply], all.written[q.ID])
+	read := all.read[nodeKey{q.Node, q.ID}]
 	if reply != nil && len(read) > 0 {
 		w.insideNodes(read[0], reply)
 	}
 	w.take(Unexplained, w.floor, "")
 
-	w.floor = r.At
-	w.take(Network, r.At+r.wait.Took, "the client to "+r.Node)
-	w.take(HeadOfLine, r.At, "behind "+cmp.Or(r.wait.Behind, "a message")+" from "+r.wait.From+" to "+r.Node)
-	slices.Reverse(r.Path)
+	w.floor = q.Sent
+	w.take(Network, q.Sent+p.wait.Took, "the client to "+q.Node)
+	w.take(HeadOfLine, q.Sent, "behind "+cmp.Or(p.wait.Behind, "a message")+" from "+p.wait.From+" to "+q.Node)
+
+	slices.Reverse(p.Segments)
+	p.includeClient()
+	slices.SortStableFunc(p.Holds, func(a, b Hold) int { return cmp.Compare(a.From, b.From) })
+	p.Attempts = w.sortedAttempts()
+	p.steps = make(map[nodeKey]bool)
+	for _, e := range w.steps {
+		p.steps[nodeKey{e.node, e.id}] = e.id != ""
+	}
+}
+
+// includeClient extends a path by the time that its client took to send the request and to report the reply.
+func (p *Path) includeClient() {
+	const where = "inside the client"
+	q := p.Request
+	before := q.Sent - q.Began
+	after := q.Began + Latency(q) - end(q)
+
+	if after > 0 {
+		p.Segments = append(p.Segments, Segment{Part: Network, Where: where, At: end(q), Took: after})
+	}
+	if before > 0 {
+		p.Segments = slices.Insert(p.Segments, 0, Segment{Part: Network, Where: where, At: q.Began, Took: before})
+	}
+	p.Parts[Network] += before + after
 }
 
 // insideNodes takes the time between the delivery of the request and the departure of its reply. read and reply are
@@ -63,46 +109,63 @@ func (w *walk) insideNodes(read, reply *event) {
 	w.follow(reply)
 	w.take(Unexplained, w.floor, "")
 
-	w.floor = max(r.delivered, read.at)
+	w.floor = max(w.delivered, read.at)
 	if first != nil {
 		w.handled(first)
 		w.take(w.outsideActors(Handler), w.floor, r.Node+" stdin")
 	}
 	w.take(Unexplained, w.floor, "")
 
-	w.floor = r.delivered
+	w.floor = w.delivered
 	w.admitted(read)
 	w.take(w.outsideActors(Pipe), w.floor, r.Node+" stdin")
 }
 
 // take assigns the time from the given moment up to the cursor to a part.
 func (w *walk) take(part Part, from time.Duration, where string) {
-	from = max(from, w.floor, w.request.At)
+	from = max(from, w.floor, w.request.Sent)
 	if took := w.cursor - from; took > 0 {
-		w.request.Parts[part] += took
-		w.request.Path = append(w.request.Path, Segment{Part: part, Where: where, At: from, Took: took})
+		w.path.Parts[part] += took
+		w.path.Segments = append(w.path.Segments, Segment{Part: part, Where: where, At: from, Took: took})
 		w.cursor = from
 	}
 }
 
-// follow walks back from an event until it reaches the floor or the trace has no predecessor.
-func (w *walk) follow(e *event) {
-	for e != nil && w.cursor > w.floor && !w.visited[e] {
+// follow walks back from an event until it reaches the floor, the start of the current stretch, or an event without a
+// predecessor. It returns the next event, which it has not visited, or nil.
+func (w *walk) follow(e *event) *event {
+	for e != nil && e != w.received && w.cursor > w.floor && !w.visited[e] {
 		w.visited[e] = true
-		switch e.actor {
-		case trace.Stdout:
-			w.take(Handler, e.at-e.took, e.node+" stdout")
-			w.take(Pause, e.at-e.pausedWaiting, e.node+" stdout")
-			w.take(Mailbox, e.sent(), e.node+" stdout")
-			e = w.sender(e)
-		case trace.Stdin:
-			w.admitted(e)
-			e = w.arrived(e)
-		default:
-			w.handled(e)
-			e = w.before(e)
+		w.steps = append(w.steps, e)
+		if e.call != nil {
+			w.attempts[&e.call.Attempt] = true
 		}
+
+		previous := w.step(e)
+		if received := w.storedBy(e, previous); received != nil && received != w.received {
+			w.followStored(received, previous)
+			previous = received
+		}
+		e = previous
 	}
+	return e
+}
+
+// step takes the time of an event, and returns the event before it.
+func (w *walk) step(e *event) *event {
+	switch e.actor {
+	case trace.Stdout:
+		w.take(Handler, e.at-e.took, e.node+" stdout")
+		w.take(Pause, e.at-e.pausedWaiting, e.node+" stdout")
+		w.take(Mailbox, e.sent(), e.node+" stdout")
+		return w.sender(e)
+	case trace.Stdin:
+		w.admitted(e)
+		return w.arrived(e)
+	}
+
+	w.handled(e)
+	return w.before(e)
 }
 
 // admitted takes the time in which a message waited for admission to a node, given its record of stdin.
@@ -118,7 +181,7 @@ func (w *walk) admitted(e *event) {
 // outsideActors returns the part for time that a node spends outside the handlers of its actors. In the simulator only
 // a pause or a fault lets time pass there.
 func (w *walk) outsideActors(usual Part) Part {
-	if w.hasPauses && (usual != Pipe || !w.isHeld) {
+	if w.hasPauses && (usual != Pipe || !w.isPaused) {
 		return Pause
 	}
 	return usual
@@ -132,10 +195,10 @@ func (w *walk) handled(e *event) {
 	w.take(onDisk(e, Handler), e.at, where+", "+e.typ)
 	w.take(Pause, e.at-e.pausedWaiting, where)
 
-	steps := len(w.request.Path)
+	steps := len(w.path.Segments)
 	w.take(onDisk(e, Mailbox), e.sent(), where)
-	if len(w.request.Path) > steps {
-		wait := &w.request.Path[steps]
+	if len(w.path.Segments) > steps {
+		wait := &w.path.Segments[steps]
 		wait.Behind = w.ahead(e, wait.At, wait.At+wait.Took)
 	}
 }
@@ -217,38 +280,34 @@ func (w *walk) beforeTimer(e *event) *event {
 	if setter != nil && isTaskStep(e, actorpath.Expired) {
 		return w.interrupted(setter, e)
 	}
-	if setter != nil && w.fromOtherClient(setter) {
-		// Another request has started the timer of a batch that this one was already waiting for.
-		setter = w.lastArrivalBefore(setter)
+
+	where := e.node + " " + e.actor + ", " + e.typ
+	if e.call != nil {
+		where = e.call.timerWords(e)
 	}
 
-	setAt := w.floor
-	if setter != nil {
-		setAt = setter.end()
+	if !isRuntime(e) {
+		w.hasTimer = true
+		timer := timerKey{e.node, e.actor, e.typ}
+		if w.timers[timer] { // A periodic timer is the cause for only one period.
+			w.isBroken = true
+			return nil
+		}
+		w.timers[timer] = true
 	}
-	w.take(onDisk(e, Timer), setAt, e.node+" "+e.actor+", "+e.typ)
+
+	switch {
+	case setter != nil:
+		w.take(onDisk(e, Timer), setter.end(), where)
+	case !w.isPartial || isRuntime(e): // Otherwise the missing record may be that of the previous tick.
+		w.take(onDisk(e, Timer), w.floor, where)
+	}
+
+	if setter != nil && setter.kind == trace.Tick && w.timers[timerKey{setter.node, setter.actor, setter.typ}] {
+		w.isBroken = true
+		return nil
+	}
 	return setter
-}
-
-// fromOtherClient reports whether a handler received a client's request other than the one that is being explained.
-func (w *walk) fromOtherClient(e *event) bool {
-	read := w.read[nodeKey{e.node, e.id}]
-	return len(read) > 0 && wire.IsClient(read[0].peer) && e.id != w.request.ID
-}
-
-// lastArrivalBefore returns the actor's last handler before e that received a message from another node or a service,
-// or nil if there is none after the floor.
-func (w *walk) lastArrivalBefore(e *event) *event {
-	handlers := w.handlers[nodeKey{e.node, e.actor}]
-	for _, earlier := range slices.Backward(handlers[:firstEndingAt(handlers, e.at+1)]) {
-		if earlier.end() <= w.floor {
-			break
-		}
-		if read := w.read[nodeKey{e.node, earlier.id}]; len(read) > 0 && !wire.IsClient(read[0].peer) {
-			return earlier
-		}
-	}
-	return nil
 }
 
 // sender returns the handler that was running when a message was sent. That is usually its cause. But a reply has its
@@ -264,13 +323,19 @@ func (w *walk) sender(e *event) *event {
 	if e.from == "" { // The message came from outside the actors, such as a handler of Maelstrom's library.
 		return cause
 	}
-	if running := w.running(nodeKey{e.node, e.from}, sent, func(*event) bool { return true }); running != nil {
+
+	// The actor rpc can end several calls in one instant.
+	endsCall := func(other *event) bool { return other.call != nil && other.call.id == e.cause }
+	if running := w.running(nodeKey{e.node, e.from}, e, endsCall); running != nil {
+		return running
+	}
+	if running := w.running(nodeKey{e.node, e.from}, e, func(*event) bool { return true }); running != nil {
 		return running
 	}
 
 	effects := w.effectsUntil(e.cause, e, sent)
 	isReached := func(other *event) bool { return reaches(effects, other) }
-	if running := w.running(nodeKey{e.node, ""}, sent, isReached); running != nil {
+	if running := w.running(nodeKey{e.node, ""}, e, isReached); running != nil {
 		return running
 	}
 
@@ -292,18 +357,27 @@ func reaches(messages []*event, handler *event) bool {
 	return slices.ContainsFunc(messages, func(e *event) bool { return e.actor == handler.actor })
 }
 
-// running returns a wanted handler that was running at the given time. In virtual time there can be several at one
-// instant. The one with the lowest clock is the closest to the event that ended the wait.
-func (w *walk) running(of nodeKey, at time.Duration, wanted func(*event) bool) *event {
-	const candidatesMax = 256
+// running returns a wanted handler that was running when a message was sent. In virtual time there can be several at
+// one instant, and the sender is the last whose clock precedes the message's. In the logs of earlier releases, the
+// clock of a reply follows only its request, so running returns the first if there is no such handler.
+func (w *walk) running(of nodeKey, message *event, wanted func(*event) bool) (found *event) {
+	// The handlers are sorted by their ends, so those of other actors that began later can come first.
+	const laterMax = 256
+	later := 0
+
+	at := message.sent()
 	handlers := w.handlers[of]
-	handlers = handlers[firstEndingAt(handlers, at):]
-	for _, e := range handlers[:min(len(handlers), candidatesMax)] {
-		if e.at <= at && !w.visited[e] && wanted(e) {
-			return e
+	for _, e := range handlers[firstEndingAt(handlers, at):] {
+		if e.at > at {
+			later++
+		} else if !w.visited[e] && wanted(e) && (found == nil || e.clock < message.clock) {
+			found = e
+		}
+		if later == laterMax {
+			break
 		}
 	}
-	return nil
+	return found
 }
 
 func firstEndingAt(handlers []*event, at time.Duration) int {
@@ -326,12 +400,16 @@ func (w *walk) arrived(e *event) *event {
 		w.take(w.outsideActors(Pipe), last.received, e.node+" stdin")
 	}
 
-	if wire.IsClient(e.peer) { // the request was waiting for a request of another client
-		w.take(Unexplained, w.floor, "until "+e.id+" arrived")
+	if wire.IsClient(e.peer) { // The request was waiting for a request of another client.
+		w.isBroken = true
+		w.endedBy = e.id
+		if w.received == nil { // No actor is known to have held it.
+			w.take(Unexplained, w.floor, "until "+e.id+" arrived")
+		}
 		return nil
 	}
 
-	departure := cmp.Or(w.written[e.id], w.requests[e.id])
+	departure := w.departure(e)
 	switch {
 	case departure == nil && last != nil && last.sent > w.floor: // its sender's trace is incomplete
 		w.take(Network, last.sent, route)
