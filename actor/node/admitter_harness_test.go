@@ -43,7 +43,8 @@ type rig struct {
 	stop   func() // begins an orderly stop
 	exited chan struct{}
 
-	storeDelay time.Duration // how long lin-kv takes to reply
+	storeDelay  time.Duration // how long lin-kv takes to reply
+	storeFields string        // further fields of those replies, each after a comma
 
 	mu        sync.Mutex
 	exchanges []*exchange // by msg_id
@@ -178,7 +179,8 @@ func (r *rig) receive(line []byte) {
 	}
 
 	if m.Dest == "lin-kv" {
-		reply := fmt.Sprintf(`{"src":"lin-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":%d}}`, m.Body.ID)
+		const format = `{"src":"lin-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":%d%s}}`
+		reply := fmt.Sprintf(format, m.Body.ID, r.storeFields)
 		r.after(r.storeDelay, func() { r.feed(reply) })
 	} else if m.Body.InReplyTo >= 0 {
 		r.mu.Lock()

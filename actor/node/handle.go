@@ -84,6 +84,7 @@ type route struct {
 	typed     routeSteps
 	quota     *admission.Quota // counts its requests in the ledger; set by the admitter
 	watch     *replyWatch      // nil unless the route leads to a method
+	first     firstRequest
 
 	// These lists have an element for each shard, or only one.
 	receivers []*kernel.Actor
@@ -94,7 +95,14 @@ type route struct {
 // and of the actor's messages.
 func (n *Node) newRoute(typ string, body, reply, message reflect.Type, typed routeSteps) *route {
 	n.checkBodiesOfRoute(body, reply)
-	return &route{typ: typ, replyType: typ + "_ok", body: body, typed: typed, watch: newReplyWatch(typ, message)}
+	return &route{
+		typ:       typ,
+		replyType: typ + "_ok",
+		body:      body,
+		typed:     typed,
+		watch:     newReplyWatch(typ, message),
+		first:     newFirstRequest(body),
+	}
 }
 
 // addReceiver takes an actor.Ref.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -13,6 +14,7 @@ import (
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/base/jsontext"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/logformat/tracemark"
 	"eddy/internal/nodekit/handover"
 )
@@ -179,6 +181,7 @@ func (in *ingress) decode(r *route, d *delivery) (body any, err error) {
 	if err := r.typed.unmarshal(d.Body, body); err != nil {
 		return nil, Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
 	}
+	r.first.check(in.node, r, d.Body)
 	return body, nil
 }
 
@@ -249,8 +252,28 @@ func (in *ingress) rejectUnknownType(m wire.Message) {
 	// The sender chooses the types, so both the log and the map need a bound.
 	if !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true
-		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", nodelog.Truncate(m.Src)))
+		in.node.log.Warn(mistake.UnknownType, zap.String("type", typ), zap.String("src", nodelog.Truncate(m.Src)),
+			in.routesFor(m.Src))
 	}
+}
+
+// routesFor returns the field of a warning that lists the routed types, with which a report takes the warning for a
+// mistake. The field is empty unless the sender is a peer, and if the service may declare routes while it holds init.
+func (in *ingress) routesFor(sender string) zap.Field {
+	if !in.initialised || in.node.initHeld {
+		return zap.Skip()
+	}
+	if _, isPeer := in.node.Place(sender); !isPeer {
+		return zap.Skip()
+	}
+
+	var types []string
+	for _, r := range in.routes.inOrder {
+		if r.typ != handover.Type {
+			types = append(types, r.typ)
+		}
+	}
+	return zap.String(mistake.RoutesField, strings.Join(types, ", "))
 }
 
 // rejectLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.

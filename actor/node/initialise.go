@@ -137,6 +137,7 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 
 	n.replyWarning = newWarningToken()
 	kernel.SystemOf(n.System).Owned = n.checkState
+	kernel.SystemOf(n.System).Ticking = n.checkPeriod
 	if in.instruments != nil {
 		in.instruments.SetNode(id)
 		in.instruments.SetLabels("stdin")

@@ -80,7 +80,7 @@ func wrapValue[M, V any](kv KV, wrap func(actor.Answer[V]) M) func(actor.Answer[
 		if raw, isRaw := any(&answer.Value).(*wire.Raw); isRaw {
 			*raw = reply.Value.Value
 		} else if answer.Err == nil {
-			answer.Err = kv.node.Unmarshal(reply.Value.Value, &answer.Value)
+			answer.Err = kv.node.unmarshalReply(reply.Value.Value, &answer.Value)
 		}
 		return wrap(answer)
 	}

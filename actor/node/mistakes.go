@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"runtime"
 	"strings"
+	"time"
 
 	"go.uber.org/zap"
 
@@ -15,7 +16,8 @@ import (
 )
 
 // A node warns of the mistakes in its program that are certain, and that would otherwise only show as wrong results.
-// This file checks the states of actors, mistakes_body.go the bodies, and mistakes_reply.go the replies to peers.
+// This file checks the states of actors and the periods of tickers, mistakes_body.go the types of bodies,
+// mistakes_keys.go their keys, and mistakes_reply.go the replies to peers.
 
 // mistakes passes the [mistakeLists] from one actor to the next. The channel holds them while nobody uses them, and
 // none of the program's code runs in between.
@@ -79,6 +81,19 @@ func (n *Node) checkState(a *kernel.Actor, state, construct any) {
 		const format = "several actors get the same state, a %s, so their goroutines share it: " +
 			"create a new state inside the constructor"
 		n.logMistake(positionOf(entry), fmt.Sprintf(format, kernel.CutTypeArguments(t.String())))
+	}
+}
+
+// checkPeriod warns if the period of a ticker is so short that it must be a number without a unit.
+func (n *Node) checkPeriod(period time.Duration) {
+	if period <= 0 || period >= time.Microsecond {
+		return
+	}
+
+	position := panicsite.Callers().InProgram()
+	if n.mistakes.isNew(position) {
+		const format = "the ticker's period is %[1]d nanoseconds: give it a unit, as in %[1]d*time.Millisecond"
+		n.logMistake(position, fmt.Sprintf(format, period.Nanoseconds()))
 	}
 }
 

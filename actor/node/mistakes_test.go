@@ -276,3 +276,86 @@ func TestRemedyNamesKeepOnlyAfterAFailure(t *testing.T) {
 		})
 	}
 }
+
+func TestTickerWithoutAUnitIsNamedOnceAtItsLine(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		var at string
+		r.start(node.Options{}, func(n *node.Node) {
+			for i, period := range []time.Duration{0, time.Second, 200, 200} {
+				at = nextLine()
+				ticker := actor.SpawnTicker(n, fmt.Sprint("ticker", i), period, 0)
+				ticker.Send(actor.Pace{})
+			}
+		})
+		r.expectMistakes(at + "the ticker's period is 200 nanoseconds")
+	})
+}
+
+type (
+	misnamed struct {
+		Key   string
+		Delta int `json:"value"`
+	}
+	optionalFields struct {
+		Type  string
+		A     int `json:"a,omitempty"`
+		B     *int
+		Names []string // The value of the unread key does not fit.
+	}
+)
+
+func TestMisnamedFieldOfARequestIsNamedOnceAtItsRoute(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		var at string
+		r.start(node.Options{}, func(n *node.Node) {
+			to := actor.Spawn(n, "slipper", actor.Own(newSlipper))
+			at = nextLine()
+			node.Accept(n, "wrong", to, (*slipper).accept[misnamed])
+			node.Accept(n, "optional", to, (*slipper).accept[optionalFields])
+			node.Accept(n, "unread", to, (*slipper).accept[struct{ Key string }])
+			node.Accept(n, "absent", to, (*slipper).accept[struct{ Key, Delta, Other any }])
+		})
+		for _, typ := range []string{"wrong", "wrong", "optional", "unread", "absent"} {
+			r.feed(fmt.Sprintf(`{"src":"n1","dest":"n0","body":{"type":%q,"key":"k","delta":1}}`, typ))
+		}
+		r.run(time.Second)
+
+		r.expectMistakes(at + `a request of type "wrong" has the key "delta", which node_test.misnamed does not ` +
+			`read, and lacks the key "value" of its field Delta`)
+	})
+}
+
+func TestMisnamedFieldOfAReplyIsNamedOnce(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.storeFields = `,"delta":1`
+		r.start(node.Options{}, func(n *node.Node) {
+			actor.Spawn(n, "slipper", actor.Own(func(c actor.Self[slipper]) *slipper {
+				for range 2 {
+					call := node.Call{Dest: "lin-kv", Type: "x"}
+					node.RPC(c, n, call, actor.To((*slipper).accept[actor.Answer[misnamed]]))
+				}
+				return newSlipper(c)
+			}))
+		})
+		r.run(time.Second)
+
+		r.expectMistakes(`a reply has the key "delta", which node_test.misnamed does not read`)
+	})
+}
+
+func TestOnlyTheUnknownTypeOfAPeerIsLoggedWithTheRoutes(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(node.Options{}, func(n *node.Node) { node.Acknowledge(n, "gosip") })
+		r.request("", "read")
+		r.request("n1", "gossip")
+		r.run(time.Second)
+
+		var got []any
+		for _, entry := range r.logs.FilterMessage(mistake.UnknownType).All() {
+			got = append(got, entry.ContextMap()[mistake.RoutesField])
+		}
+		if len(got) != 2 || got[0] != nil || !strings.Contains(fmt.Sprint(got[1]), "gosip") {
+			r.t.Errorf("the warnings list the routes %v, want none for the client and gosip for the peer", got)
+		}
+	})
+}

@@ -105,6 +105,7 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 		noTimeout:    make(chan struct{}),
 	}
 	n.setLog(log)
+	state.CheckReply = n.checkReply
 	return n
 }
 

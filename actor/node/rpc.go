@@ -56,7 +56,7 @@ func sendRequest[M, A any](c *actor.Context[M], n *Node, call *pendingCall, wrap
 	n.rpc.call(call, actor.ToMessage(c, func(raw actor.Answer[wire.Raw]) M {
 		answer := actor.Answer[A]{Err: raw.Err}
 		if answer.Err == nil {
-			answer.Err = n.Unmarshal(raw.Value, &answer.Value)
+			answer.Err = n.unmarshalReply(raw.Value, &answer.Value)
 		}
 		return wrap(answer)
 	}))

@@ -73,12 +73,26 @@ func (r Result) Doubt() string {
 	return "this may be wrong, because " + all[i].Position() + " breaks a rule for actors"
 }
 
-// Sentences returns one sentence for the findings of each remedy, with the most serious first.
+// Sentences returns one sentence for the findings of each remedy, with the most serious first. The findings that
+// only concern reproducibility are unlikely to explain a failure, so they share one short sentence at the end.
 func (r Result) Sentences() (sentences []string) {
+	var minor []Finding
 	for _, group := range byRemedy(r.sorted()) {
-		sentences = append(sentences, describe(group)+".")
+		if k := group[0].kind(); k.isSuspect && !k.isSerious() {
+			minor = append(minor, group...)
+		} else {
+			sentences = append(sentences, describe(group)+".")
+		}
 	}
-	return sentences
+	if len(minor) == 0 {
+		return sentences
+	}
+
+	lines := minor[0].Position() + " (" + minor[0].Rule + ")"
+	if len(minor) > 1 {
+		lines += fmt.Sprintf(" and %d more", len(minor)-1)
+	}
+	return append(sentences, lines+" can make runs irreproducible; see sim --strict-actors.")
 }
 
 // Suspects names the lines that can make a run irreproducible. It returns "" if there are none.

@@ -97,3 +97,16 @@ func TestManyLocksDoNotHideTheOrderOfAMapAmongTheSuspects(t *testing.T) {
 		t.Errorf("the suspects are %s", got)
 	}
 }
+
+func TestFindingsAboutReproducibilityShareTheLastSentence(t *testing.T) {
+	r := Result{Findings: []Finding{
+		{Rule: "maporder", File: "a.go", Line: 1, Message: "an order: sort"},
+		{Rule: "random", File: "a.go", Line: 2, Message: "a number: use Rand"},
+		{Rule: "methods", File: "a.go", Line: 3, Message: "a copy: use a pointer"},
+	}}
+	const want = "a.go:3: a copy: use a pointer.\n" +
+		"a.go:1 (maporder) and 1 more can make runs irreproducible; see sim --strict-actors."
+	if got := strings.Join(r.Sentences(), "\n"); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}

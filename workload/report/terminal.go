@@ -36,6 +36,9 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	}
 	p.overload(r.Overloads, slices.Concat(meta.Actors, r.StrictFindings))
 	p.headline(r, meta)
+	if strings.Contains(meta.Cause, mistake.Silence) {
+		p.Line("The nodes " + mistake.Silence)
+	}
 	p.actors(meta.Actors)
 
 	invariants, rules, failures, protocol := splitProblems(r.Problems)

@@ -136,5 +136,8 @@ func decode[A any](t *Task, m *resumption) (value A, err error) {
 		return value, m.Err
 	}
 	err = t.Node().Unmarshal(m.Value.(wire.Raw), &value)
+	if err == nil {
+		nodestate.Of(t.Node()).CheckReply(m.Value.(wire.Raw), &value)
+	}
 	return value, err
 }

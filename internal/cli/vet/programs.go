@@ -15,6 +15,7 @@ import (
 // Programs checks nothing.
 type Programs struct {
 	unchecked []string // the paths of the programs
+	mixed     bool     // the nodes run different programs
 	wasm      bool
 	quiet     bool
 
@@ -27,8 +28,8 @@ func NewPrograms(o *testbench.Options, quiet bool) *Programs {
 	if o.NoActorChecks {
 		return nil
 	}
-	paths := slices.Sorted(slices.Values(programs.Paths(o.Bin)))
-	return &Programs{unchecked: slices.Compact(paths), quiet: quiet}
+	paths := slices.Compact(slices.Sorted(slices.Values(programs.Paths(o.Bin))))
+	return &Programs{unchecked: paths, mixed: len(paths) > 1, quiet: quiet}
 }
 
 // ProgramsOf is like [NewPrograms], for a simulation. It returns nil with --strict-actors, for which there is [Check].
@@ -42,11 +43,16 @@ func ProgramsOf(s sim.Simulation, quiet bool) *Programs {
 }
 
 // Note adds the findings to the mistakes of an outcome, and a warning for each program that could not be checked.
+// If a run of one program has failed, a peer's message without a route becomes a mistake too.
 func (p *Programs) Note(out *testbench.Outcome) {
 	if p == nil {
 		return
 	}
 	p.check()
+
+	if !p.mixed && out.ExitStatus() != 0 {
+		out.Results.Mistakes = slices.Concat(out.Results.Mistakes, mistake.Unrouted(out.Meta.Actors))
+	}
 
 	found := p.found
 	if slices.ContainsFunc(out.Meta.Actors, isLoggedSharedState) {

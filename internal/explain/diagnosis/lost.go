@@ -7,6 +7,7 @@ import (
 	"eddy/internal/explain/claim"
 	"eddy/internal/explain/payload"
 	"eddy/internal/explain/stores"
+	"eddy/internal/logformat/mistake"
 	"eddy/internal/traceview/timeline"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -43,7 +44,7 @@ func (d *diagnosis) isolation() []claim.Claim {
 	if isCountKnown {
 		subject = fmt.Sprintf("The %d nodes", len(nodes))
 	}
-	text := d.failure + " " + subject + " never sent each other a message, and used no store." + d.separateDisks()
+	text := d.failure + " " + subject + " " + mistake.Silence + d.separateDisks()
 	return []claim.Claim{{Mechanism: claim.Isolation, Omission: &claim.Action{Until: claim.Forever}, Text: text}}
 }
 

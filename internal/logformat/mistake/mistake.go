@@ -3,6 +3,7 @@
 package mistake
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +38,34 @@ func Merge(events, known []string) (all []string) {
 	}
 	return append(all, known...)
 }
+
+// UnknownType is the event of the warning about a message without a route. If a peer has sent the message, the warning
+// ends with the field RoutesField, which lists the routed types.
+const (
+	UnknownType = "unknown type of message"
+	RoutesField = "routes"
+)
+
+// Unrouted returns a mistake for each of the sentences about the events of actors that reports a peer's message
+// without a route. That is a mistake only if all nodes run the same program, and only a failed run suggests that the
+// message was not optional.
+func Unrouted(events []string) (mistakes []string) {
+	for _, text := range events {
+		_, details, _ := strings.Cut(text, ": "+UnknownType+" (type: ")
+		typ, details, _ := strings.Cut(details, ", src: ")
+		_, routes, isFromPeer := strings.Cut(details, ", "+RoutesField+": ")
+		if isFromPeer {
+			const format = "a node has no route for the messages of type %q that its peers send, only for %s: " +
+				"add the route, or correct the type."
+			mistakes = append(mistakes, fmt.Sprintf(format, typ, strings.TrimSuffix(routes, ").")))
+		}
+	}
+	return mistakes
+}
+
+// Silence is part of the cause of a failure if the nodes did not communicate. That suggests a forgotten ticker or
+// call, so a report repeats the sentence below its verdict.
+const Silence = "never sent each other a message, and used no store."
 
 // shownMax limits the mistakes in a report, so that they do not hide its verdict.
 const shownMax = 4

@@ -34,6 +34,8 @@ type State struct {
 	RetriesReads bool
 	// Log is the logger of the runtime, whose warnings appear in the report of a run.
 	Log *zap.Logger
+	// CheckReply warns if a reply, which has been decoded into *into, shows that a field has a wrong JSON tag.
+	CheckReply func(data []byte, into any)
 	// TraceDecision writes a decision to the trace. It is nil if the node is not traced.
 	TraceDecision func(describe.Decision)
 

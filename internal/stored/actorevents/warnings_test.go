@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"eddy/internal/logformat/logline"
+	"eddy/internal/logformat/mistake"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -38,5 +39,20 @@ mistake: main.go:7: found in the source.
 INVALID`
 	if !strings.HasPrefix(text.String(), want) || strings.Count(text.String(), "main.go") != 3 {
 		t.Errorf("got\n%s\nwant each mistake once, and the beginning\n%s", &text, want)
+	}
+}
+
+func TestOnlyAPeersMessageWithoutARouteIsAMistake(t *testing.T) {
+	for fields, want := range map[string]string{
+		`"src":"c1"`: "",
+		`"src":"n1","routes":"gosip, read"`: `a node has no route for the messages of type "gossip" that its peers ` +
+			"send, only for gosip, read: add the route, or correct the type.",
+	} {
+		var w Warnings
+		const format = `{"level":"warn","event":%q,"type":"gossip",%s,%q:true}`
+		w.Add("n0", fmt.Appendf(nil, format, mistake.UnknownType, fields, logline.Key))
+		if got := strings.Join(mistake.Unrouted(w.Lines()), "\n"); got != want {
+			t.Errorf("%s: got the mistake %q, want %q", fields, got, want)
+		}
 	}
 }
