@@ -22,7 +22,10 @@ var Analyzer = &analysis.Analyzer{
 The rule reports:
 
   - a method of an actor that assigns to a field of its value receiver, itself
-    or through a method with a pointer receiver;
+    or through a method with a pointer receiver, unless it goes on to use the
+    new value and other code sets the field of the state;
+  - an unexported method of an actor that could be a message, and is not used;
+  - a number without a unit that the runtime gets as a duration;
   - a message of actor.To, actor.With or actor.Tick that is never sent;
   - a field of an actor that is used although nothing in the package sets it,
     if it is a Self, a Node, a Ref, or a map that gets entries;
@@ -61,6 +64,8 @@ func run(pass *analysis.Pass) (any, error) {
 	}
 	c.checkFields()
 	c.checkReplies()
+	c.checkUnused()
+	c.checkUnits()
 	return nil, nil
 }
 

@@ -5,9 +5,11 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
+	"eddy/cmd/eddyvet/internal/api"
 	"eddy/cmd/eddyvet/internal/program"
 )
 
@@ -25,12 +27,102 @@ func (c *checker) checkReceiver(f *ssa.Function) {
 		return
 	}
 
-	if pos, field := c.firstAssignment(d, map[*ast.FuncDecl]bool{}); pos.IsValid() {
-		problem := fmt.Sprintf("%s has a value receiver, so it assigns to the field %s of a copy of the state",
-			program.Label(f), field)
-		state := types.ExprString(d.Recv.List[0].Type)
-		c.report(pos, problem, fmt.Sprintf("declare the receiver as (%s *%s)", receiver.Name(), state))
+	called := map[*ast.FuncDecl]bool{}
+	pos, field := c.firstAssignment(d, called)
+	if !pos.IsValid() {
+		return
 	}
+
+	// The method may compute its result in the copy. But if nothing else sets the field, the state's own field stays
+	// zero for ever, so the assignment was meant for it.
+	if c.usesNewValue(d, pos, field) && c.isSetOutside(called, field) {
+		return
+	}
+
+	problem := fmt.Sprintf("%s has a value receiver, so it assigns to the field %s of a copy of the state",
+		program.Label(f), field)
+	state := types.ExprString(d.Recv.List[0].Type)
+	c.report(pos, problem, fmt.Sprintf("declare the receiver as (%s *%s)", receiver.Name(), state))
+}
+
+// usesNewValue reports whether a method may use the value that the statement or call at pos gives to a field of its
+// receiver, other than to assign to that field again.
+func (c *checker) usesNewValue(d *ast.FuncDecl, pos token.Pos, field string) (uses bool) {
+	receiver := c.receiverOf(d)
+	isField := func(e ast.Expr) bool {
+		name, ok := c.partOf(e, receiver)
+		return ok && name == field
+	}
+
+	from := pos // Code from here on may run after the assignment.
+	ast.Inspect(d.Body, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ForStmt, *ast.RangeStmt:
+			if n.Pos() <= pos && pos < n.End() {
+				from = min(from, n.Pos())
+			}
+		case *ast.FuncLit:
+			from = min(from, n.Pos())
+		case *ast.ExprStmt:
+			return n.Pos() != pos
+		case *ast.IncDecStmt:
+			return !isField(n.X)
+		case *ast.AssignStmt:
+			return len(n.Lhs) > 1 || !isField(n.Lhs[0])
+		case *ast.SelectorExpr:
+			// Another field is independent, unless it is a struct that may contain this one.
+			name, _ := n.X.(*ast.Ident)
+			other, isVar := c.pass.TypesInfo.Uses[n.Sel].(*types.Var)
+			if isVar && c.pass.TypesInfo.Uses[name] == receiver && other.Name() != field {
+				_, isStruct := other.Type().Underlying().(*types.Struct)
+				return isStruct && !api.InRuntime(packageOf(other.Type()))
+			}
+		case *ast.Ident:
+			uses = uses || c.pass.TypesInfo.Uses[n] == receiver && n.Pos() >= from
+		}
+		return true
+	})
+	return uses
+}
+
+// packageOf returns the package that declares a type, or nil.
+func packageOf(t types.Type) *types.Package {
+	if named, ok := types.Unalias(t).(*types.Named); ok {
+		return named.Obj().Pkg()
+	}
+	return nil
+}
+
+// isSetOutside reports whether a function other than the given ones may set a field with the given name. Methods with
+// a value receiver do not count.
+func (c *checker) isSetOutside(methods map[*ast.FuncDecl]bool, field string) bool {
+	for _, f := range c.program.Funcs {
+		outermost := f
+		for outermost.Parent() != nil {
+			outermost = outermost.Parent()
+		}
+		receiver := outermost.Signature.Recv()
+		if methods[c.declared[program.Object(outermost)]] || receiver != nil && !isPointer(receiver.Type()) {
+			continue
+		}
+
+		for instruction := range program.Instructions(f) {
+			address, ok := instruction.(*ssa.FieldAddr)
+			if !ok {
+				continue
+			}
+			selected := program.Field(address.X.Type(), address.Field)
+			if selected != nil && selected.Name() == field && slices.ContainsFunc(*address.Referrers(), isNoLoad) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func isNoLoad(instruction ssa.Instruction) bool {
+	_, isLoad := instruction.(*ssa.UnOp)
+	return !isLoad
 }
 
 // receiverOf returns the named receiver of a declaration, or nil. d may be nil.

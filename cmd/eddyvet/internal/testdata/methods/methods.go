@@ -34,7 +34,7 @@ func (s set) tick()                        { s.last[0].Value++ }                
 func (s set) count(item)                   { s.inline.increment() }             // want `value receiver.* field total`
 func (s set) answered(string, item)        { s.reset() }                        // want `value receiver.* field held`
 func (s set) take(item) (item, error)      { s.held = nil; return item{}, nil } // want `value receiver`
-func (s set) helper()                      { s.held = nil }                     // want `value receiver`
+func (s set) helper()                      { s.held = nil }                     // want `value receiver` `nothing uses set.helper`
 func (s *set) reset()                      { s.held = nil }
 func (s set) emptied() set                 { s.held = nil; return s }
 func (s set) read(node.None) (item, error) { return item{len(s.held)}, nil }
@@ -103,4 +103,49 @@ func serve(n *node.Node) error {
 	actor.With((*set).answered, "n1")(item{}) // want `actor.With only builds`
 	actor.Tick((*set).tick)                   // want `actor.Tick only builds`
 	return nil
+}
+
+type tally struct {
+	self            actor.Self[tally]
+	own, last, lost int
+	base            int
+}
+
+func (t *tally) add(i item) { t.own += i.Value; t.lost = 0 }
+
+// These methods compute their results in the copy.
+func (t tally) sum(i item) (item, error)    { t.own += i.Value; return item{t.own}, nil }
+func (t tally) offset(i item) (item, error) { t.base += i.Value; return item{t.base}, nil }
+
+func (t tally) next(item) (item, error)  { t.last++; return item{t.last}, nil } // want `value receiver.* field last`
+func (t tally) other(item) (item, error) { t.lost++; return item{t.own}, nil }  // want `value receiver.* field lost`
+
+func (t *tally) gossip()     {} // want `nothing uses tally.gossip, .*actor.SpawnTicker`
+func (t *tally) merge(item)  {} // want `nothing uses tally.merge, .*route a type`
+func (t *tally) size() int   { return t.own }
+func (t *tally) Exported()   {}
+func (t *tally) implements() {}
+
+var _ interface{ implements() } = (*tally)(nil)
+
+const timeout = 500
+
+func (t *tally) wait() {
+	again := actor.Tick((*tally).wait)
+	t.self.After(100, again) // want `the duration 100 has no unit, so it is 100ns`
+	t.self.After(0, again)
+	t.self.After(time.Nanosecond, again)
+	t.self.After(timeout*time.Millisecond, again)
+	_ = node.Call{Within: timeout}                                // want `the duration timeout has no unit`
+	actor.SpawnTicker(t.self, "slow", 2000, again, t.self.Self()) // want `2000 has no unit`
+	actor.SpawnTicker(t.self, "fast", 200, again, t.self.Self())  // The node warns of this one.
+}
+
+func serveTally(n *node.Node) {
+	owner := actor.Spawn(n, "tally", actor.Own(func(s actor.Self[tally]) *tally { return &tally{self: s, base: 1} }))
+	node.Accept(n, "a", owner, (*tally).add)
+	node.Serve(n, "b", owner, (*tally).sum)
+	node.Serve(n, "c", owner, (*tally).offset)
+	node.Serve(n, "d", owner, (*tally).next)
+	node.Serve(n, "e", owner, (*tally).other)
 }
