@@ -370,7 +370,7 @@ func (o *Options) runSettings() setting.List {
 		{
 			Name:  "no-actor-checks",
 			Field: &o.NoActorChecks,
-			Help:  "simulator: do not check the rules for actors or their invariants, which saves some CPU time",
+			Help:  "do not check the rules for actors, in the source or in the simulator, or their invariants",
 		},
 		{
 			Name:  "stalls",

@@ -466,7 +466,19 @@ func (w *writer) wayToEffect() string {
 		return "The programs may differ only with more faults (--nemesis), latency or load."
 	}
 	const other = "It may matter only with more faults (--nemesis), latency or load, or the program may ignore it."
-	return cmp.Or(w.simulatorHint(), other)
+	return cmp.Or(w.tickerHint(), w.simulatorHint(), other)
+}
+
+// tickerHint suggests the actor setting in place of a flag interval of a program of --bin, or returns "".
+func (w *writer) tickerHint() string {
+	hasProgram := slices.ContainsFunc(w.Command, func(arg string) bool { return strings.HasPrefix(arg, "--bin") })
+	for _, a := range w.names.differ {
+		if axis := w.Axes[a]; hasProgram && axis.ofStrategy() && axis.Flag == "interval" {
+			return "The program may ignore the flag --interval. To set the period of its actor.SpawnTicker, " +
+				"use --vary '**:interval=" + strings.Join(axis.Values, ",") + "'."
+		}
+	}
+	return ""
 }
 
 // simulatorHint says why the simulator cannot show the effect of an actor setting, or returns "".

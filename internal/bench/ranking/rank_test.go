@@ -244,3 +244,10 @@ func TestAGoalOfAnotherWorkloadListsItsFigures(t *testing.T) {
 		t.Errorf("with partitions the goal is %s, %v", g, err)
 	}
 }
+
+func TestAnIgnoredIntervalOfAProgramSuggestsTheActorSetting(t *testing.T) {
+	s := worlds(random(), 3, 0, 1, 1)
+	s.Axes[0] = Axis{Flag: "interval", Values: []string{"100ms", "1s"}}
+	s.Command = []string{"g-counter", "--bin=./counter"}
+	expectText(t, s.Headline(), "No effect", "--vary '**:interval=100ms,1s'")
+}

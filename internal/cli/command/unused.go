@@ -20,8 +20,8 @@ const Simulator = "sim"
 // OnlySimulated lists the run flags that only the simulator supports. [cmdline.CheckProcesses] rejects those that would
 // change the meaning of a test.
 var OnlySimulated = []string{
-	"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order",
-	"pause-modules", "pauses", "preempt", "race", "service-time", "stop-early", "strict-actors", "wasm",
+	"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "operations", "order", "pause-modules",
+	"pauses", "preempt", "race", "service-time", "stop-early", "strict-actors", "wasm",
 }
 
 // Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine,
@@ -60,6 +60,7 @@ func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, on string, isBench 
 	warn(!simulated, "on real processes; it works only in eddy sim", ofSimulator...)
 
 	onMaelstrom := on == engine.NameMaelstrom
+	warn(isBench && !simulated, "in eddy bench on real processes", "no-actor-checks")
 	warn(onMaelstrom, "under Maelstrom; use --engine builtin", "kill-process", "same-world")
 	warn(onMaelstrom && !isBench, "under Maelstrom, which has no seeds; use --engine builtin", "seed")
 	warn(onMaelstrom && value("challenge") == "", "under Maelstrom, which has its own clients; use --engine builtin",

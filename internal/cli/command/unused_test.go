@@ -60,6 +60,7 @@ func TestFlagsWithoutEffectAreWarnedOf(t *testing.T) {
 		{"sim", "--bin . --pauses never --pause-modules a", "--pause-modules has no effect with --pauses never."},
 		{"sim", "--bin . --pause-modules a --race --strict-actors", ""},
 		{"sim", "--strict-actors --no-actor-checks", "--strict-actors has no effect with --no-actor-checks."},
+		{"builtin", "--bin . --no-actor-checks", ""},
 		{"sim", "--nemesis partition --kill-process", "--kill-process has no effect without a fault that kills nodes"},
 		{"sim", "--actions 1s_kill_n1 --kills-forget --crash-model ext4", ""},
 		{"sim", "--nemesis kill --kill-process --crash-model ext4", "--crash-model has no effect with --kill-process"},

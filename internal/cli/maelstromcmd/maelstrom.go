@@ -272,6 +272,7 @@ func jepsenStatus(v checker.Verdict) int {
 func (c *maelstromCommand) usageOfTest(t *cmdline.MaelstromTest) string {
 	t.HideJVM()
 	help.Hide(t.Flags, command.OnlySimulated...)
+	help.Hide(t.Flags, "no-actor-checks") // This command does not check the source.
 	t.Flags.Lookup("bin").Usage = "`program` that runs a node"
 
 	return fmt.Sprintf(`Usage: %s test --bin PROGRAM [flags] [program arguments]

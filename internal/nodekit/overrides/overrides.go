@@ -240,7 +240,7 @@ func (e *UnmatchedError) Error() string {
 		cause = "no ticker, or no group of shards"
 	case slices.Contains(o.Keys, "interval"):
 		cause = "no ticker whose interval can be set. A program starts one with actor.SpawnTicker, " +
-			"whereas Eddy's services take their intervals from flags"
+			"whereas Eddy's services take their intervals from flags, such as --interval after --"
 	case slices.Contains(o.Keys, "shards"):
 		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, " +
 			"and its path has no number: the group of log/0 and log/1 is log"

@@ -113,6 +113,10 @@ func TestAnIntervalMustMatchATicker(t *testing.T) {
 		t.Errorf("without a ticker, got the error %v", err)
 	}
 
+	if err := check(); err == nil || !strings.Contains(err.Error(), "--interval") {
+		t.Errorf("got the error %v, want one that names the services' flag", err)
+	}
+
 	effects.Changed("**", "ticker")
 	if err := check(); err != nil {
 		t.Errorf("with a ticker, got the error %v", err)
