@@ -46,4 +46,8 @@
 //
 // As for encoding/json, a struct with the tag option format can be neither read nor written, and the option string also
 // reads numbers such as "+1", "NaN" and "Inf".
+//
+// Some options of the JSON library slow down every value, so nested fields are first decoded without them. They are
+// decoded again after a duplicate key, an integer that a float64 might round, or a flaw in the Go type, such as a
+// malformed tag. An UnmarshalJSON method may therefore be called more than once.
 package wire
