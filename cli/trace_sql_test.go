@@ -116,7 +116,9 @@ func TestDatabaseHasEveryColumnAndAgreesWithQueries(t *testing.T) {
 					t.Errorf("%s.%s has %d values in the file, and %d in a query", table, column, want, got)
 				}
 			}
-			if want == 0 && !slices.Contains([]string{"error", "code", "number"}, column) {
+			// This strategy makes no calls. The tests of package tables cover their columns.
+			mayBeEmpty := []string{"error", "code", "number", "call", "callee", "timed_out"}
+			if want == 0 && !slices.Contains(mayBeEmpty, column) {
 				t.Errorf("%s.%s is empty", table, column)
 			}
 		}

@@ -48,6 +48,8 @@ var (
 	countsAll = lazy.Regexp(`\(\s*\*\s*\)`)
 	nesting   = lazy.Regexp(`(?is)select\b.*\bselect\b`)
 	view      = lazy.Regexp(`(?s)create view (\w+) as(.*?);`)
+	// onDemand matches the costly columns that a view only passes on. They are filled only if the query names them.
+	onDemand = lazy.Regexp(`\b(body|shortened|` + strings.Join(callColumnNames, "|") + `)\b`)
 )
 
 // namesIn returns the words of a query and of the views that it uses. Only the tables and the columns that are among
@@ -65,7 +67,7 @@ func namesIn(query string) names {
 	all[star] = all["natural"] || strings.Contains(countsAll().ReplaceAllString(query, ""), "*")
 	for _, v := range view().FindAllStringSubmatch(Schema, -1) {
 		if all[v[1]] {
-			add(v[2])
+			add(onDemand().ReplaceAllString(v[2], ""))
 		}
 	}
 	return all
@@ -91,7 +93,15 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 			return nil, err
 		}
 	}
+	called := new(calls)
+	if wanted.has("records") && (slices.ContainsFunc(callColumnNames, wanted.has) || wanted.has(star)) {
+		called, err = readCalls(m.Files())
+		if err != nil {
+			return nil, err
+		}
+	}
 	origin := column[*trace.Record]{"origin", func(e *trace.Record) any { return name(causes.OriginOf(e)) }}
+	ofRecords := slices.Concat(recordColumns, called.columns(), []column[*trace.Record]{origin})
 	requests := func(each func(request) error) error { return eachRequest(m, each) }
 	faultRows := func(each func(faultRow) error) error { return eachFault(m, each) }
 
@@ -100,7 +110,7 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 	err = cmp.Or(
 		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, requests),
 		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
-		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files())),
+		fill(l, "records", ofRecords, isShortened, recordsOf(m.Files())),
 		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
 		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, faultRows),
 	)
@@ -111,6 +121,7 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 	// SQLite indexes a join by itself, but it scans the whole table for each row of a subquery or a recursion.
 	indexes := [][2]string{
 		{"requests", "id"}, {"messages", "id"}, {"records", "id"}, {"records", "cause"}, {"records", "origin"},
+		{"records", "reply_to"},
 	}
 	for _, index := range indexes {
 		if wanted.has(index[0]) && wanted.has(index[1]) && wanted.has(nested) {

@@ -142,6 +142,7 @@ var recordColumns = []column[*trace.Record]{
 		return trace.WithoutMark(e.Body)
 	}},
 	{"shortened", func(e *trace.Record) any { return isShortened(e) }},
+	{"reply_to", func(e *trace.Record) any { return repliedRequest(e) }},
 }
 
 // isTimed reports whether a record has the times of a message that an actor handled, or that entered or left the node.

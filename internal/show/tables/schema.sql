@@ -50,8 +50,14 @@ create table records (
   text text,      -- the description, or a log line's error
   body text,      -- the body of the message, or the whole log line
   shortened int,  -- 1 if --trace-body has cut the body
-  origin text     -- the input of the node with which its chain of causes
+  origin text,    -- the input of the node with which its chain of causes
                   -- began, such as c7/4; null if a timer began it
+  reply_to text,  -- at stdout, the id of the client's request
+  -- The rest is null unless the message is the result of a call to a peer or
+  -- a store, or the timeout of a request to an actor, which has no callee.
+  call text, callee text,  -- such as write and seq-kv
+  timed_out int,  -- 1 if no reply came in time
+  error text      -- net-timeout, or an error reply's name, as in requests
 );
 
 -- One row for each line of a node's log that is not a record of a trace.
@@ -76,10 +82,11 @@ create table faults (
   text text
 );
 
--- One row for each time that an actor handled a message.
+-- One row for each time that an actor handled a message. For an actor of
+-- actor.Own, type is the method.
 create view handled as
   select t, node, actor, type, id, cause, sender, waited_ms, took_ms, depth,
-    origin
+    origin, call, callee, timed_out, error, body, shortened
   from records where took_ms is not null and actor != 'stdin';
 
 -- One row for each fact or decision. src has sent its origin.
