@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/base/jsontext"
 	"eddy/internal/nodekit/kvservice"
 	"eddy/internal/show/picture"
 	"eddy/internal/show/series"
@@ -84,8 +85,10 @@ func (d *drawing) message(line *trace.Message) error {
 	}
 
 	delivery := d.model.DeliveryOf(line.ID)
+	typ, _ := jsontext.Text(jsontext.Field(line.Body, "type"))
 	h := picture.Hop{
 		Message: line.Name(),
+		Type:    typ,
 		From:    outer(line.Src, trace.Stdout),
 		To:      outer(line.Dest, trace.Stdin),
 		Sent:    line.At,
@@ -180,7 +183,7 @@ func (d *drawing) addReceived(e *trace.Record, here picture.Lane) {
 
 	h, known := d.left[name]
 	if !known { // The message is from a client or a service, and those record nothing.
-		h = picture.Hop{Message: name, From: outer(e.Src, trace.Stdout), To: here, Sent: e.At}
+		h = picture.Hop{Message: name, Type: e.Type, From: outer(e.Src, trace.Stdout), To: here, Sent: e.At}
 	}
 	delete(d.left, name)
 	h.Got = e.At
@@ -194,6 +197,7 @@ func (d *drawing) addSent(e *trace.Record, here picture.Lane) {
 	if e.From != "" {
 		d.hop(picture.Hop{
 			Message: name,
+			Type:    e.Type,
 			From:    picture.Lane{Node: e.Node, Actor: e.From},
 			To:      here,
 			Sent:    e.At - e.PausedWaiting - e.Waited,
@@ -204,7 +208,7 @@ func (d *drawing) addSent(e *trace.Record, here picture.Lane) {
 		return
 	}
 
-	h := picture.Hop{Message: name, From: here, To: outer(e.Dest, trace.Stdin), Sent: e.At, Got: e.At}
+	h := picture.Hop{Message: name, Type: e.Type, From: here, To: outer(e.Dest, trace.Stdin), Sent: e.At, Got: e.At}
 	if wire.IsClient(e.Dest) || kvservice.Is(e.Dest) {
 		d.hop(h)
 		return
@@ -239,7 +243,8 @@ func (d *drawing) addHandled(e *trace.Record, here picture.Lane) {
 	if e.From == "" {
 		from.Actor = trace.Stdin
 	}
-	d.hop(picture.Hop{Message: id, From: from, To: here, Sent: e.At - e.PausedWaiting - e.Waited, Got: e.At})
+	sent := e.At - e.PausedWaiting - e.Waited
+	d.hop(picture.Hop{Message: id, Type: e.Type, From: from, To: here, Sent: sent, Got: e.At})
 }
 
 // addUnread draws the messages that no node has read.

@@ -295,8 +295,13 @@ func (k *packer) packHop(h *Hop, from, to int) {
 		got = -1
 	}
 
+	message := k.message(cmp.Or(h.Message, "?"))
+	if types := k.out.Messages.Type; h.Type != "" && k.out.Strings[types[message]] == "?" {
+		types[message] = k.text(h.Type)
+	}
+
 	into := &k.out.Hops
-	into.Message = append(into.Message, k.message(cmp.Or(h.Message, "?")))
+	into.Message = append(into.Message, message)
 	into.From = append(into.From, from)
 	into.To = append(into.To, to)
 	into.Sent = append(into.Sent, us(h.Sent))

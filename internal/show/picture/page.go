@@ -61,6 +61,9 @@ type Message struct {
 
 // Hop is one step of a message from one lane to another, drawn as an arrow.
 type Hop struct {
+	// Type is the type of the message. A large run is packed in parts, and the [Message] may be in another part.
+	Type string
+
 	Message  string // ID of the message
 	From, To Lane
 	Sent     time.Duration

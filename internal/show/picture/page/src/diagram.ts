@@ -97,7 +97,7 @@ function hopsInSight(s: State): number[] {
       if (!Number.isNaN(y1 + y2)) y1 = y2 = nodes;
     }
     // A hidden lane is at NaN, for which all comparisons are false.
-    if (Math.max(y1, y2) > -8 && Math.min(y1, y2) < s.height + 8 && !s.hiddenTypes.has(type[message[i]])) inSight.push(i);
+    if (Math.max(y1, y2) > -8 && Math.min(y1, y2) < s.height + 8 && !s.hiddenTypes.has(s.picture.strings[type[message[i]]])) inSight.push(i);
   }
   return inSight;
 }

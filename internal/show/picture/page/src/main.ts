@@ -63,7 +63,7 @@ class Page {
       show: (from, to) => this.show(from, to), visit: (at, node, text) => this.visit(at, node, text), changed: () => this.redraw(),
     });
     byId("title").textContent = run.title;
-    showVerdict(run, { follow: (value) => void this.follow(value), find: (id) => void this.find(id).then(() => this.next(1)) });
+    showVerdict(run, { follow: (value) => void this.follow(value), find: (id) => void this.showNamed(id) });
     if (run.logs) this.showLogs(run.logs);
     this.wireMouse();
     this.wireKeys();
@@ -249,7 +249,10 @@ class Page {
     "=": () => this.scaleBy(1.6),
     "-": () => this.scaleBy(1 / 1.6),
     "0": () => this.show(0, this.picture.end),
-    "/": () => this.query.focus(),
+    "/": () => {
+      this.query.focus();
+      this.query.select();
+    },
     n: () => this.next(1),
     N: () => this.next(-1),
     "[": () => this.step(this.state.light?.past[0]),
@@ -351,6 +354,13 @@ class Page {
     this.diagram.focus({ preventScroll: true });
   }
 
+  /** Shows the message with an ID, instead of the value that was followed. */
+  private async showNamed(id: string): Promise<void> {
+    this.query.value = id;
+    this.state.follow = false;
+    if (await this.find(id)) this.next(1);
+  }
+
   /** Shows the time range from the first search result to the last. */
   private showFound(): void {
     const { messages } = this.state.found;
@@ -393,8 +403,10 @@ class Page {
     state.found = search(this.picture, text);
     this.sought = text;
     state.at = -1;
+    const wasFollowing = state.follow;
     state.follow &&= state.found.messages.length > 0;
-    if (state.follow || state.light?.message === -1) this.deselect();
+    if (wasFollowing || state.light?.message === -1) this.deselect();
+    if (state.follow) this.showFound(); // Only the results are drawn, and they may be outside the time range in view.
     this.status.textContent = text.trim() === "" ? "" : `${state.found.messages.length} found`;
     this.redraw();
     return true;
@@ -484,14 +496,15 @@ class Page {
   private legend(): void {
     const { types, strings } = this.picture;
     byId("legend").replaceChildren(...types.map((type, rank) => {
-      const label = element("label", strings[type] || "(no type)");
+      const name = strings[type];
+      const label = element("label", name === "?" ? "(no type)" : name);
       const box = document.createElement("input");
       box.type = "checkbox";
-      box.checked = true;
+      box.checked = !this.state.hiddenTypes.has(name);
       box.style.accentColor = typeColour(this.theme, rank);
       box.addEventListener("change", () => {
-        if (box.checked) this.state.hiddenTypes.delete(type);
-        else this.state.hiddenTypes.add(type);
+        if (box.checked) this.state.hiddenTypes.delete(name);
+        else this.state.hiddenTypes.add(name);
         this.redraw();
       });
       const swatch = element("span", "");

@@ -22,8 +22,9 @@ export const nothingFound: Found = { messages: [], set: new Set(), path: null };
 /**
  * Returns the messages that match a text, sorted by time. A value that nodes learned matches the messages
  * that carry it: those that a node was handling when it learned the value, and those that were sent to pass
- * it on. Any other number matches where it appears as a value in a body. Other text is looked for in IDs,
- * types, bodies and the actors' own records. Only whole words match, so 42 is not found in 1421.
+ * it on. If the run's values are numbers, a number that is not among them matches only in the fields that
+ * hold values. Any other number matches where it appears as a value in a body. Other text is looked for in
+ * IDs, types, bodies and the actors' own records. Only whole words match, so 42 is not found in 1421.
  */
 export function search(p: Picture, text: string): Found {
   const sought = text.trim();
@@ -33,12 +34,23 @@ export function search(p: Picture, text: string): Found {
   if (found.size > 0) {
     for (const m of carriers(p, sought, found)) found.add(m);
     path = { value: sought, learned: learned(p, sought), lost: [...found].filter((m) => isLost(p, m)).length };
+  } else if (isUnknownValue(p, sought)) {
+    // Sequence numbers and the IDs of messages would look like the path of that value.
+    for (const m of held(p, sought, isValueField)) found.add(m);
   } else {
-    const number = /^-?\d+$/.test(sought) ? held(p, sought) : [];
+    const number = isNumber(sought) ? held(p, sought, (field) => !protocolFields.has(field)) : [];
     for (const m of number.length > 0 ? number : mentioned(p, sought)) found.add(m);
   }
   const messages = [...found].sort((a, b) => timeOf(p, a) - timeOf(p, b) || a - b);
   return { messages, set: found, path };
+}
+
+const isNumber = (text: string) => /^-?\d+$/.test(text);
+
+/** Reports whether a text is a number that no node has learned, in a run whose nodes learn numbers. */
+function isUnknownValue({ values: { rows, times } }: Picture, text: string): boolean {
+  const isKnown = rows.some(({ value }) => value === text) || Object.hasOwn(times, text);
+  return isNumber(text) && !isKnown && rows.some(({ value }) => isNumber(value));
 }
 
 /** Returns the time at which each node first learned a value. */
@@ -84,9 +96,9 @@ function carriers(p: Picture, value: string, learnedFrom: ReadonlySet<number>): 
 
 const protocolFields = new Set(["type", "msg_id", "in_reply_to", "topology"]);
 
-/** Returns the messages whose bodies contain a number as a value. Protocol fields such as msg_id do not count. */
-function held(p: Picture, number: string): number[] {
-  const bodies = p.strings.map((text) => text.startsWith("{") && holds(text, number, (field) => !protocolFields.has(field)));
+/** Returns the messages whose bodies contain a number as a value, within the wanted fields. */
+function held(p: Picture, number: string, wanted: (field: string) => boolean): number[] {
+  const bodies = p.strings.map((text) => text.startsWith("{") && holds(text, number, wanted));
   return [...p.messages.body.keys()].filter((m) => p.messages.body[m] >= 0 && bodies[p.messages.body[m]]);
 }
 

@@ -15,7 +15,7 @@ export interface State {
   top: number; // vertical scroll offset in pixels
   width: number;
   height: number;
-  readonly hiddenTypes: Set<number>;
+  readonly hiddenTypes: Set<string>; // by name, because each picture of a large run numbers its strings anew
   light: Light | null;
   found: Found;
   at: number; // index of the search result that is shown
