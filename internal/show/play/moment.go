@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"go.uber.org/zap/zapcore"
@@ -89,8 +90,7 @@ func (m *pausedRun) log(id string, lines []byte) {
 		if m.session != nil { // The session is nil while the run is starting.
 			line.At = int64(m.session.Now())
 		}
-		var fields map[string]any
-		if json.Unmarshal(text, &fields) == nil {
+		if fields := logFields(text); fields != nil {
 			line.Level, _ = fields["level"].(string)
 			line.Text = logText(fields)
 		}
@@ -113,10 +113,33 @@ func logText(fields map[string]any) string {
 		switch name {
 		case "event", "level", "time", "node", logline.Key, logline.StampKey:
 		default:
-			text += fmt.Sprintf("  %s %v", name, fields[name])
+			text += "  " + name + " " + fieldText(fields[name])
 		}
 	}
 	return text
+}
+
+// logFields returns the fields of a log line, or nil if it is not a JSON object. Numbers keep their spelling.
+func logFields(line []byte) (fields map[string]any) {
+	d := json.NewDecoder(bytes.NewReader(line))
+	d.UseNumber()
+	if !json.Valid(line) || d.Decode(&fields) != nil {
+		return nil
+	}
+	return fields
+}
+
+// fieldText returns a string as it is, and any other value of [logFields] as JSON.
+func fieldText(value any) string {
+	if text, isText := value.(string); isText {
+		return text
+	}
+
+	var text strings.Builder
+	e := json.NewEncoder(&text)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(value) // A decoded value can be encoded.
+	return strings.TrimSuffix(text.String(), "\n")
 }
 
 func (b *Bench) look(r *Request) (any, error) {

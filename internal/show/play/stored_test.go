@@ -129,3 +129,12 @@ func TestAStampedLineShowsItsOriginWithoutItsMark(t *testing.T) {
 		t.Errorf("a simulated run shows the mark: %q", got)
 	}
 }
+
+func TestFieldsOfALogLineAreShownAsJSON(t *testing.T) {
+	simulated := &pausedRun{logs: make(map[string][]LogLine)}
+	const settings = `{"line-max":67108864,"peers":["<n1>"]}`
+	simulated.log("n0", []byte(`{"event":"start","id":9007199254740993,"settings":`+settings+`}`))
+	if got, want := simulated.logs["n0"][0].Text, "start  id 9007199254740993  settings "+settings; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,7 +1,6 @@
 package play
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -61,11 +60,11 @@ func readLog(files *trace.Run, node string, end int64) *storedLog {
 func storedLine(e *trace.Record) LogLine {
 	line := LogLine{At: untimed, Level: e.Log.Level.String(), Text: string(e.Log.Text)}
 
-	var fields map[string]any
+	fields := logFields(e.Log.Text)
 	switch {
 	case e.Log.Kind == logline.Plain:
 		fields = map[string]any{"event": string(e.Log.Message)}
-	case e.Log.Kind != logline.Structured || json.Unmarshal(e.Log.Text, &fields) != nil:
+	case e.Log.Kind != logline.Structured || fields == nil:
 		return line
 	case e.Log.Level == logline.NoLevel:
 		line.Level = e.Level

@@ -30,6 +30,12 @@ func (b *tab) fill(selector, text string) {
 	b.do(chromedp.Evaluate[chromedp.Void](set), chromedp.Focus(chromedp.CSS(selector)))
 }
 
+// input returns the text of a field.
+func (b *tab) input(selector string) string {
+	b.t.Helper()
+	return b.value(fmt.Sprintf("document.querySelector(%q).value", selector))
+}
+
 // submit presses Enter in the dialog for a new run. It returns the reason for a refusal, or "" once the run is shown.
 func (b *tab) submit() (refusal string) {
 	b.t.Helper()
@@ -144,6 +150,78 @@ func TestSpaceAfterAClickOnAButtonPlays(t *testing.T) {
 	}
 	if got := b.place(); strings.Count(got, "cut") != 1 {
 		t.Errorf("the actions are %q, want one cut", got)
+	}
+	b.quiet()
+}
+
+func TestTheDialogKeepsTheActionsOfARun(t *testing.T) {
+	b := playing(t, "", "broadcast", "--node-count", "3", "--actions", "1s cut n1 n0,n2; 4s heal")
+	b.goTo("5s")
+	b.press(kb.ArrowRight + "x") // This cuts n0 off by hand.
+	b.until(`location.hash.includes("cut+n0")`)
+	want, _, _ := strings.Cut(b.place(), " | ")
+
+	b.press("s")
+	if got := b.input(furtherField); !strings.Contains(got, want) {
+		t.Errorf("the further flags are %q, without the actions %q", got, want)
+	}
+	b.fill(nodeField, "--strategy flood --ack none")
+	if refusal := b.submit(); refusal != "" {
+		t.Fatal(refusal)
+	}
+	if got, _, _ := strings.Cut(b.place(), " | "); got != want {
+		t.Errorf("the new run has the actions %q, want %q", got, want)
+	}
+	b.says("#verdict", "INVALID")
+	b.quiet()
+}
+
+func TestTheStatusLineDoesNotDescribeThePreviousRun(t *testing.T) {
+	b := playing(t, atTwoSeconds+"&actions=1s+cut+n0+n1")
+	b.says("#status", "cut")
+	b.press("s")
+	b.fill(furtherField, "")
+	if refusal := b.submit(); refusal != "" {
+		t.Fatal(refusal)
+	}
+	if got := b.text("#status"); strings.Contains(got, "cut") {
+		t.Errorf("in a run without cuts, the status is %q", got)
+	}
+
+	b.press(kb.ArrowRight + "x")
+	b.comes("#status", "cut")
+	b.press("l")
+	b.do(chromedp.Click(chromedp.CSS("#lesson li button")))
+	b.comes("#lesson", "Your task")
+	if got := b.text("#status"); strings.Contains(got, "cut") {
+		t.Errorf("in a lesson without cuts, the status is %q", got)
+	}
+	b.quiet()
+}
+
+func TestTheDialogOfARecordedRunShowsTheSimulationThatItStarts(t *testing.T) {
+	store := t.TempDir()
+	ran(t, append(strings.Fields("test echo --node-count 2 --time-limit 1 --engine builtin --quiet --store"), store)...)
+	b := playing(t, "", filepath.Join(store, "latest"))
+	b.press("s")
+	if !b.shows("#recorded") {
+		t.Error("the dialog does not say that it starts a new simulation")
+	}
+	if n := b.count(`#fields input:not([placeholder^="such as"])`); n > 0 {
+		t.Errorf("%d hints look like settings", n)
+	}
+
+	limit := b.input("#field-operations-last-s")
+	b.do(chromedp.Focus(chromedp.CSS(nodesField)))
+	if refusal := b.submit(); refusal != "" || limit == "" {
+		t.Fatalf("the dialog has the time limit %q, and the refusal %q", limit, refusal)
+	}
+	b.says("#scene", "echo, 2 nodes, seed 1")
+	b.says("#command", "--time-limit "+limit)
+
+	b.press("s")
+	if b.shows("#recorded") {
+		t.Error("the dialog says that a simulation was recorded")
 	}
 	b.quiet()
 }

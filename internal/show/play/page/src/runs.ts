@@ -33,7 +33,10 @@ export class Runs {
         state.place = place;
         state.go(place.at);
         state.rest(true);
-      } else if (await this.load(place)) state.rest(state.view!.film.idle.length === 0);
+      } else {
+        say(""); // The status line describes the previous run.
+        if (await this.load(place)) state.rest(state.view!.film.idle.length === 0);
+      }
       return place;
     } catch (why) {
       this.complain(why);
@@ -92,6 +95,7 @@ export class Runs {
   /** Navigates to another run as a link would, so that the Back button returns to this one. */
   visit(place: Place): Promise<void> {
     this.departures++;
+    say(""); // The status line describes the previous run.
     return this.navigate(place);
   }
 

@@ -13,6 +13,8 @@ const fields: [flag: string, words: string, hint: string][] = [
   ["nemesis-interval", "A fault every, s", "10"],
 ];
 
+const defaultSeed = "1";
+
 /** Describes a run in a few words. */
 export function sceneWords(r: Run): string {
   const { workload, flags, args } = r.scene;
@@ -39,6 +41,8 @@ export function chooseScene(state: State, done: (run: Run) => void): void {
   const refusal = byId("refusal");
   const { workloads } = state.hello;
   const now = state.place;
+  const isRecorded = now.scene.run !== undefined;
+  byId("recorded").hidden = !isRecorded;
   const inputs = new Map<string, HTMLInputElement>();
   home.replaceChildren();
   const row = <E extends HTMLElement>(words: string, e: E): E => {
@@ -51,17 +55,20 @@ export function chooseScene(state: State, done: (run: Run) => void): void {
   const input = (words: string, value: string, hint: string) => {
     const e = row(words, document.createElement("input"));
     e.defaultValue = value;
-    e.placeholder = hint;
+    e.placeholder = `such as ${hint}`; // A bare hint would look like a setting of the run.
     e.spellcheck = false;
     e.autocomplete = "off";
     return e;
   };
   const workload = row("Workload", document.createElement("select"));
   for (const w of workloads) workload.append(new Option(w.title && w.title !== w.name ? `${w.name}: ${w.title}` : w.name, w.name, false, w.name === now.scene.workload));
-  const seed = input("Seed", now.seed, "1");
-  for (const [flag, words, hint] of fields) inputs.set(flag, input(words, now.scene.flags[flag] ?? "", hint));
+  const usualFlags = () => workloads.find((w) => w.name === workload.value)!.flags;
+  // A recorded run has no flags of eddy sim, so the dialog offers a small simulation with as many nodes.
+  const shown: Record<string, string> = isRecorded ? { ...usualFlags(), "node-count": String(state.view!.film.nodes) } : now.scene.flags;
+  const seed = input("Seed", isRecorded ? defaultSeed : now.seed, defaultSeed);
+  for (const [flag, words, hint] of fields) inputs.set(flag, input(words, shown[flag] ?? "", hint));
   const others = (flags: Record<string, string>) => shellLine(Object.entries(flags).filter(([flag]) => !inputs.has(flag)).map(([flag, value]) => `--${flag}=${value}`));
-  const further = input("Further flags of eddy sim", others(now.scene.flags), "--loss-rate 0.2");
+  const further = input("Further flags of eddy sim", others(now.actions ? { actions: now.actions, ...shown } : shown), "--p-loss 0.2");
   const args = input("Flags of the node", shellLine(now.scene.args), "--strategy flood --ack none");
   const help = element("pre", "");
   home.append(help);
@@ -73,7 +80,7 @@ export function chooseScene(state: State, done: (run: Run) => void): void {
   workload.onchange = () => {
     // Each workload has its own flags.
     args.value = "";
-    const { flags } = workloads.find((w) => w.name === workload.value)!;
+    const flags = usualFlags();
     further.value = others(flags);
     for (const [flag, e] of inputs) e.value = e.defaultValue = flags[flag] ?? "";
     helps();
@@ -82,7 +89,7 @@ export function chooseScene(state: State, done: (run: Run) => void): void {
     // A challenge has its own workload and flags, which only the fields that the user has changed override.
     const hasChallenge = /(^|\s)--challenge\b/.test(further.value);
     const words = hasChallenge && workload.value === now.scene.workload ? [] : [workload.value];
-    words.push(`--seed=${seed.value.trim() || seed.placeholder}`);
+    words.push(`--seed=${seed.value.trim() || defaultSeed}`);
     for (const [flag, e] of inputs) {
       const isOverridden = hasChallenge && e.value === e.defaultValue;
       if (e.value.trim() !== "" && !isOverridden) words.push(`--${flag}=${e.value.trim()}`);
