@@ -320,6 +320,9 @@ func TestThePageIsServedToNobodyElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	page, byName := address.Path, "localhost:"+address.Port()
+	crossSite := func(mode, dest string, more ...string) []string {
+		return append([]string{"Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", mode, "Sec-Fetch-Dest", dest}, more...)
+	}
 	for _, c := range []struct {
 		what         string
 		method, path string
@@ -338,6 +341,17 @@ func TestThePageIsServedToNobodyElse(t *testing.T) {
 		{"another page", "POST", page + "ask", []string{"Origin", "https://evil.example"}, 403},
 		{"a page without an origin", "POST", page + "ask", []string{"Origin", "null"}, 403},
 		{"a page of another site", "GET", page + "page.js", []string{"Sec-Fetch-Site", "cross-site"}, 403},
+		{"a link on another site", "GET", page, crossSite("navigate", "document"), 200},
+		{"a link without the token", "GET", "/", crossSite("navigate", "document"), 403},
+		{"a link with another token", "GET", "/ABCDEFGHIJKLMNOPQRSTUVWXYZ/", crossSite("navigate", "document"), 403},
+		{"a link by another name", "GET", page, crossSite("navigate", "document", "Host", "evil.example"), 403},
+		{"a link with an origin", "GET", page, crossSite("navigate", "document", "Origin", "null"), 403},
+		{"a prefetch", "GET", page, crossSite("navigate", "document", "Sec-Purpose", "prefetch"), 403},
+		{"a form on another site", "POST", page + "ask", crossSite("navigate", "document"), 403},
+		{"a frame on another site", "GET", page, crossSite("navigate", "iframe"), 403},
+		{"an object on another site", "GET", page, crossSite("navigate", "object"), 403},
+		{"a script on another site", "GET", page + "page.js", crossSite("no-cors", "script"), 403},
+		{"a fetch by another site", "GET", page, crossSite("no-cors", "empty"), 403},
 		{"a file of the machine", "GET", page + "../../../etc/passwd", nil, 404},
 		{"a file by its absolute name", "GET", page + "/etc/passwd", nil, 404},
 		{"a source of the program", "GET", page + "answer.go", nil, 404},

@@ -19,7 +19,8 @@ import (
 )
 
 // Server serves pages to browsers on this machine that have its address, which
-// contains a token. It rejects cross-origin requests.
+// contains a token. It rejects cross-origin requests, except for a link to that
+// address.
 type Server struct {
 	listener net.Listener
 	hosts    []string // accepted values of the Host header
@@ -126,11 +127,19 @@ func (s *Server) rejectionReason(r *http.Request) string {
 	switch {
 	case !slices.Contains(s.hosts, r.Host):
 		return "this page is served only to this machine: open the address that eddy printed"
-	case otherOrigin || otherSite:
+	case otherOrigin || otherSite && !isTopLevelNavigation(r):
 		return "cross-origin requests are not allowed: open the address that eddy printed"
 	case subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
 		return "the token in the address is missing, or belongs to an eddy process that has exited: " +
 			"open the address that eddy printed"
 	}
 	return ""
+}
+
+// isTopLevelNavigation reports whether a browser has sent a request to show its reply in a tab, as it does for a click
+// on a link. The page with the link cannot read that reply, and it must know the token. Frames have another
+// destination, and prefetches state their purpose.
+func isTopLevelNavigation(r *http.Request) bool {
+	isDocument := r.Header.Get("Sec-Fetch-Mode") == "navigate" && r.Header.Get("Sec-Fetch-Dest") == "document"
+	return r.Method == http.MethodGet && isDocument && r.Header.Get("Sec-Purpose") == ""
 }

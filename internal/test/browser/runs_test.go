@@ -2,6 +2,8 @@ package browser
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -86,5 +88,28 @@ func (b *tab) fits(width int64) {
 	b.t.Helper()
 	if wide := run(b, chromedp.Evaluate[int64]("document.documentElement.scrollWidth")); wide > width {
 		b.t.Errorf("%s is %d px wide, in a window of %d px", b.value("location.pathname"), wide, width)
+	}
+}
+
+func TestAnotherSiteCanOnlyLinkToTheAddressWithItsToken(t *testing.T) {
+	address := serving(t, "runs", "--web", "--port", "0", "--store", t.TempDir())
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `<html data-ready="true"><a id="right" href="%s">right</a> <a id="wrong" href="%sX/">wrong</a>
+			<form method="post" action="%[1]s"><button>post</button></form>`, address, strings.TrimSuffix(address, "/"))
+	}))
+	defer other.Close()
+	site := strings.Replace(other.URL, "127.0.0.1", "localhost", 1) // For the browser, this name is another site.
+
+	b := open(t, site)
+	b.follow("#right", "main, body > pre")
+	if b.count("main") == 0 {
+		t.Errorf("the link with the token leads to %q", b.text("body"))
+	}
+
+	// The browser shows the text of a rejection in a pre element.
+	for selector, want := range map[string]string{"#wrong": "the token", "button": "cross-origin requests"} {
+		b.do(chromedp.Navigate(site))
+		b.follow(selector, "body > pre")
+		b.says("body", want)
 	}
 }
