@@ -135,6 +135,11 @@ func TestThePagesLeadFromTheListToAllOfARun(t *testing.T) {
 	if results, err := fs.ReadFile(archive, names[2]+"/results.json"); err != nil || !strings.Contains(string(results), "valid?") {
 		t.Errorf("results.json in the archive: %s, %v", results, err)
 	}
+	for _, f := range archive.File {
+		if f.Modified.Year() < 2025 {
+			t.Errorf("%s in the archive has the date %v", f.Name, f.Modified)
+		}
+	}
 	status, text = fetch("/compare?" + url.Values{"run": {names[2], names[0]}}.Encode())
 	want(t, "the comparison", status, text, "server messages per op")
 	if strings.Index(text, names[0]) > strings.Index(text, names[2]) {

@@ -169,7 +169,7 @@ func (s *Store) Named(name string) (Entry, error) {
 		return Entry{}, err
 	}
 	if !slices.Contains(names, name) {
-		return Entry{}, fmt.Errorf("run %s not found in the store %s", name, s.dir)
+		return Entry{}, fmt.Errorf("there is no run %s in the directory %s", name, s.dir)
 	}
 	return s.Run(name), nil
 }

@@ -35,8 +35,10 @@ func busiestPart(a *testbench.Actors) nodePart {
 	return nodePart{"actor " + a.Hottest, a.BusyShare}
 }
 
+// String names the run that it describes, because the table above it has the share in the run that kept the bound.
 func (p nodePart) String() string {
-	return fmt.Sprintf("the node's %s, which was busy %.0f %% of the time", p.name, 100*p.busy)
+	return fmt.Sprintf("the node's %s, which was busy %.0f %% of the time at the rate that broke the bound",
+		p.name, 100*p.busy)
 }
 
 // limitOf describes what has limited a run that broke the latency bound. generator reports whether that was the load

@@ -155,7 +155,12 @@ func (d *dashboard) pack(out *zip.Writer, f file) error {
 		return err
 	}
 	defer from.Close()
-	to, err := out.Create(f.Path)
+	info, err := from.Stat()
+	if err != nil {
+		return err
+	}
+
+	to, err := out.CreateHeader(&zip.FileHeader{Name: f.Path, Method: zip.Deflate, Modified: info.ModTime()})
 	if err == nil {
 		_, err = io.Copy(to, from)
 	}
