@@ -80,7 +80,10 @@ func (w *walk) followStored(received, replier *event) {
 		w.take(Held, w.floor, where)
 	}
 
-	w.path.Holds = append(w.path.Holds, hold)
+	// The holds of other actors in the node, such as a link that the holder has asked, are parts of this one.
+	isPart := func(h Hold) bool { return h.Node == hold.Node && hold.From <= h.From && h.Until <= hold.Until }
+	w.path.Holds = append(slices.DeleteFunc(w.path.Holds, isPart), hold)
+
 	steps := append([]*event{received, replier}, w.steps[firstStep:]...)
 	if last != nil {
 		steps = append(steps, last)

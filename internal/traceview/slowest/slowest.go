@@ -38,22 +38,23 @@ type Report struct {
 
 // Request is a client request with the parts of its latency.
 type Request struct {
-	ID       string                          `json:"id"` // for eddy trace --follow
-	Type     string                          `json:"type"`
-	Node     string                          `json:"node"`
-	At       time.Duration                   `json:"at_ns"`
-	Latency  time.Duration                   `json:"latency_ns"`
-	Parts    map[critical.Part]time.Duration `json:"parts_ns"`
-	Path     []critical.Segment              `json:"path"`               // in the order of time
-	Outcome  model.Outcome                   `json:"outcome"`            // what the client saw
-	Late     bool                            `json:"late,omitempty"`     // the client had given up before the reply
-	Rejected bool                            `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
-	Faults   faults.List                     `json:"faults,omitempty"`   // the faults at the node while the request was open
+	ID      string        `json:"id"` // for eddy trace --follow
+	Type    string        `json:"type"`
+	Node    string        `json:"node"`
+	At      time.Duration `json:"at_ns"`
+	Latency time.Duration `json:"latency_ns"`
+
+	Parts map[critical.Part]time.Duration `json:"parts_ns"`
+	Path  []critical.Segment              `json:"path"` // in the order of time
+
+	Outcome  model.Outcome `json:"outcome"`            // what the client saw
+	Late     bool          `json:"late,omitempty"`     // the client had given up before the reply
+	Rejected bool          `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
+	Faults   faults.List   `json:"faults,omitempty"`   // the faults at the node while the request was open
 
 	Holds    []critical.Hold    `json:"holds,omitempty"`
-	Attempts []critical.Attempt `json:"attempts,omitempty"` // see [critical.Path.Attempts]
-
-	Waits []string `json:"-"` // the lines that describe Holds and Attempts
+	Attempts []critical.Attempt `json:"attempts,omitempty"` // see [critical.Path]
+	Waits    []string           `json:"-"`                  // the lines that describe Holds and Attempts
 }
 
 // Max is the largest number of requests that can be analysed together.

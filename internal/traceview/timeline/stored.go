@@ -162,6 +162,8 @@ func (g *attemptGroup) lines() []string {
 
 // lossWords names the first lost messages, and says why they were lost.
 func lossWords(lost []critical.Loss) string {
+	lost = slices.Compact(slices.Clone(lost)) // A store's replies to the copies of a request have the same ID.
+
 	var names []string
 	for _, l := range lost[:min(len(lost), lossesNamedMax)] {
 		if l.IsReply {
