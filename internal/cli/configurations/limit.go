@@ -35,10 +35,10 @@ func busiestPart(a *testbench.Actors) nodePart {
 	return nodePart{"actor " + a.Hottest, a.BusyShare}
 }
 
-// String names the run that it describes, because the table above it has the share in the run that kept the bound.
+// String says that the share was measured in overload, because the table above the note has the share at the capacity.
+// It is brief, because a note that does not fit on a line loses its last clause.
 func (p nodePart) String() string {
-	return fmt.Sprintf("the node's %s, which was busy %.0f %% of the time at the rate that broke the bound",
-		p.name, 100*p.busy)
+	return fmt.Sprintf("the node's %s, which was busy %.0f %% in overload", p.name, 100*p.busy)
 }
 
 // limitOf describes what has limited a run that broke the latency bound. generator reports whether that was the load
