@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"eddy/cmd/eddyvet/internal/program"
 )
@@ -56,8 +57,15 @@ func couldBeMessage(f *types.Signature) bool {
 // usedElsewhere reports whether a test, or a file for another platform, may use a method.
 func (c *checker) usedElsewhere(method *types.Func) bool {
 	dir := filepath.Dir(c.pass.Fset.Position(method.Pos()).Filename)
-	tests, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
-	return slices.ContainsFunc(slices.Concat(tests, c.pass.IgnoredFiles), func(path string) bool {
+	others := slices.Clone(c.pass.IgnoredFiles)
+	entries, _ := os.ReadDir(dir) // The package's own files have just been read from there.
+	for _, entry := range entries {
+		if strings.HasSuffix(entry.Name(), "_test.go") {
+			others = append(others, filepath.Join(dir, entry.Name()))
+		}
+	}
+
+	return slices.ContainsFunc(others, func(path string) bool {
 		text, _ := os.ReadFile(path)
 		return bytes.Contains(text, []byte("."+method.Name()))
 	})
