@@ -136,6 +136,10 @@ func afterEscape(line []byte, from int) int {
 
 // add adds one line.
 func (r *logReader) add(line []byte) {
+	if isRoutineRecord(line) {
+		return
+	}
+
 	e := r.evidence
 	object := runtimeObject(line)
 	if object == nil {
@@ -154,6 +158,23 @@ func (r *logReader) add(line []byte) {
 	e.warnings.Add(r.node, object)
 	e.waits.Add(r.node, object)
 	e.addObject(r.node, r.timeOf(object), object)
+}
+
+// isRoutineRecord reports whether a line is the record of a message or a tick. Those make up nearly all of a trace and
+// hold no evidence, so their beginning spares a search of the whole line.
+func isRoutineRecord(line []byte) bool {
+	rest, isRecord := bytes.CutPrefix(line, []byte(`{"time":`))
+	if !isRecord || !bytes.HasSuffix(line, []byte("}")) {
+		return false
+	}
+
+	_, rest, _ = bytes.Cut(rest, []byte(`,"event":"`))
+	kind, rest, _ := bytes.Cut(rest, []byte(`"`))
+	switch actor.RecordKind(kind) {
+	case actor.RecordReceive, actor.RecordSend, actor.RecordTick:
+		return bytes.HasPrefix(rest, []byte(`,"node":"`))
+	}
+	return false
 }
 
 // timeOf returns the time in a line, or [anyTime] if it has none.
