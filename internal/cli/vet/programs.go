@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/cluster"
 	"eddy/internal/engine/programs"
 	"eddy/internal/logformat/mistake"
 	"eddy/internal/vet"
@@ -43,13 +44,17 @@ func ProgramsOf(s sim.Simulation, quiet bool) *Programs {
 }
 
 // Note adds the findings to the mistakes of an outcome, and a warning for each program that could not be checked.
-// If a run of one program has failed, a peer's message without a route becomes a mistake too.
+// If a run has failed, a malformed reply becomes a mistake too. So does a peer's message without a route, if all nodes
+// run one program.
 func (p *Programs) Note(out *testbench.Outcome) {
 	if p == nil {
 		return
 	}
 	p.check()
 
+	if out.ExitStatus() != 0 {
+		out.Results.Mistakes = slices.Concat(out.Results.Mistakes, malformedReply(&out.Run))
+	}
 	if !p.mixed && out.ExitStatus() != 0 {
 		out.Results.Mistakes = slices.Concat(out.Results.Mistakes, mistake.Unrouted(out.Meta.Actors))
 	}
@@ -60,6 +65,16 @@ func (p *Programs) Note(out *testbench.Outcome) {
 	}
 	out.Results.Mistakes = slices.Concat(out.Results.Mistakes, found.Sentences())
 	out.Meta.Warnings = slices.Concat(out.Meta.Warnings, p.warnings)
+}
+
+// malformedReply returns a mistake if most of the operations that did not succeed got a malformed reply.
+func malformedReply(run *testbench.Run) []string {
+	for _, p := range run.Tolerated {
+		if p.Kind == cluster.KindMalformedReply && strings.Contains(run.CommonError.Text, "malformed reply") {
+			return []string{p.Node + " " + p.Text}
+		}
+	}
+	return nil
 }
 
 // isLoggedSharedState reports whether the runtime has noticed a constructor that gives several actors the same state.
