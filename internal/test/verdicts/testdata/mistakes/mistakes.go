@@ -3,6 +3,7 @@ package mistakes
 
 import (
 	"errors"
+	"log"
 	"time"
 
 	"eddy/actor"
@@ -71,14 +72,13 @@ type audit struct {
 
 func (a *audit) note(number int) {
 	a.seen = number
-	if a.mistake == "exit" && number > 1 {
-		panic("out of order") // The supervisor gives up after three restarts.
-	}
 	if number != 2 {
 		return
 	}
 
 	switch a.mistake {
+	case "exit":
+		log.Fatal("giving up") // Unlike os.Exit, this ends only one node in the simulator's process.
 	case "panic":
 		panic("out of order")
 	case "unknown-address":
