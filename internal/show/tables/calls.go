@@ -121,7 +121,6 @@ func (c *calls) resultIn(e *trace.Record) (begun call, end callEnd, isResult boo
 		return call{}, callEnd{}, false
 	}
 
-
 	// The outcome is unknown if --trace-body has cut off the msg_id.
 	request, isSent := c.sent[string(e.Cause)]
 	return begun, c.endOf(string(e.Cause)), !isSent || request.msgID != 0
