@@ -63,19 +63,19 @@ func (f *Forwarder) NewWrite(key string, value []byte) Write {
 // Send forwards a message. It calls done with the "offset" field of the reply, or with an error. After an error other
 // than 11, the message may or may not have been appended.
 func (f *Forwarder) Send(
-	c *mailbox.Context, to int, key string, w Write, timeout time.Duration,
+	c *mailbox.Context, to int, m mailbox.Send, w Write, timeout time.Duration,
 	done func(offset wire.Appender, err error),
 ) {
 	// If the owner's incarnation is unknown, several of its incarnations may receive the message.
 	addressed := f.peers.all[to].incarnation != 0
-	q := f.pending.AwaitOffset(c, timeout, func(offset wire.Appender, err error) {
+	q := f.pending.AwaitOffset(c, m, timeout, func(offset wire.Appender, err error) {
 		if err == errOwnerStopping && !addressed {
 			err = node.Errorf(maelstrom.Timeout, "%s", errOwnerStopping.Text)
 		}
 		done(offset, err)
 	})
 
-	request := Item{Type: ItemAppend, ID: q.ID(), Key: key, Value: w.Value, By: w.By, Seq: w.Seq}
+	request := Item{Type: ItemAppend, ID: q.ID(), Key: m.Body.Key, Value: w.Value, By: w.By, Seq: w.Seq}
 	f.peers.Push(to, request.Encode(), 0)
 }
 

@@ -25,6 +25,7 @@ type Table struct {
 type Request struct {
 	table   *Table // the table that holds this request
 	id      int64
+	client  any                  // the client's request, only for --state, which cannot look into done
 	missing int                  // the number of parts that have not arrived
 	pairs   [][]mailbox.KeyValue // the parts that have arrived, by index
 	err     error                // the error of the first part that failed
@@ -72,13 +73,14 @@ func (p *Table) Len() int { return len(p.byID) }
 // Find returns the waiting request with an ID, or nil.
 func (p *Table) Find(id int64) *Request { return p.byID[id] }
 
-// Gather registers a request whose reply has the given number of parts. It calls done once: with all parts in order or,
-// after the timeout, with those that have arrived and [actor.ErrTimeout].
+// Gather registers a client's request whose reply has the given number of parts. It calls done once: with all parts in
+// order or, after the timeout, with those that have arrived and [actor.ErrTimeout].
 func (p *Table) Gather(
-	c *mailbox.Context, parts int, timeout time.Duration, done func([]mailbox.KeyValue, error),
+	c *mailbox.Context, client any, parts int, timeout time.Duration, done func([]mailbox.KeyValue, error),
 ) *Request {
 	p.lastID++
-	q := &Request{table: p, id: p.lastID, missing: parts, pairs: make([][]mailbox.KeyValue, parts), done: done}
+	pairs := make([][]mailbox.KeyValue, parts)
+	q := &Request{table: p, id: p.lastID, client: client, missing: parts, pairs: pairs, done: done}
 	if parts == 0 {
 		done(nil, nil)
 		return q
@@ -93,9 +95,9 @@ func (p *Table) Gather(
 // AwaitOffset registers a request that waits for the offset of a message. It calls done with the "offset" field of the
 // reply, or with an error.
 func (p *Table) AwaitOffset(
-	c *mailbox.Context, timeout time.Duration, done func(offset wire.Appender, err error),
+	c *mailbox.Context, client mailbox.Send, timeout time.Duration, done func(offset wire.Appender, err error),
 ) *Request {
-	return p.Gather(c, 1, timeout, func(pairs []mailbox.KeyValue, err error) {
+	return p.Gather(c, client, 1, timeout, func(pairs []mailbox.KeyValue, err error) {
 		if err != nil {
 			done(nil, err)
 			return

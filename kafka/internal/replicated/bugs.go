@@ -18,7 +18,7 @@ func (r *Strategy) forwardAgainAfterFailure(
 ) func(wire.Appender, error) {
 	return func(offset wire.Appender, err error) {
 		if err != nil {
-			r.forwarder.Send(c, owner, m.Body.Key, w, forwardedDelay, m.Finish)
+			r.forwarder.Send(c, owner, m, w, forwardedDelay, m.Finish)
 			return
 		}
 		m.Finish(offset, nil)

@@ -75,7 +75,7 @@ func (r *Strategy) forward(c *mailbox.Context, m mailbox.Send, owner int) {
 	if r.config.Bugs.ForwardedTwice {
 		reply = r.forwardAgainAfterFailure(c, owner, m, w)
 	}
-	r.forwarder.Send(c, owner, m.Body.Key, w, mailbox.TimeLeft(c, m), reply)
+	r.forwarder.Send(c, owner, m, w, mailbox.TimeLeft(c, m), reply)
 }
 
 // append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with

@@ -49,7 +49,7 @@ func (s *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 		hasArrived: make([]bool, len(keys)),
 		allowed:    firstFetches,
 	}
-	p.waiting = s.pending.Gather(c, len(keys), min(pollTimeout, mailbox.TimeLeft(c, m)), p.finish)
+	p.waiting = s.pending.Gather(c, &p.request, len(keys), min(pollTimeout, mailbox.TimeLeft(c, m)), p.finish)
 	p.fetchMore(c)
 }
 

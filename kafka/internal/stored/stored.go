@@ -85,15 +85,15 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	to := s.owners.Owner(key)
 	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.OwnerTimeout) {
 		s.logBypass(to, true)
-		s.append(c, key, w, mailbox.TimeLeft(c, m), m.Finish)
+		s.append(c, m, w, mailbox.TimeLeft(c, m), m.Finish)
 		return
 	}
 
 	timeout := min(s.config.OwnerTimeout, mailbox.TimeLeft(c, m))
-	s.forwarder.Send(c, to, key, w, timeout, func(offset wire.Appender, err error) {
+	s.forwarder.Send(c, to, m, w, timeout, func(offset wire.Appender, err error) {
 		s.logBypass(to, err != nil)
 		if err != nil {
-			s.append(c, key, w, mailbox.TimeLeft(c, m), func(offset wire.Appender, err error) {
+			s.append(c, m, w, mailbox.TimeLeft(c, m), func(offset wire.Appender, err error) {
 				if err != nil { // Even if this node rejects the message, the owner may have appended it.
 					err = actor.ErrTimeout
 				}
@@ -108,15 +108,17 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 // append appends a message. If lin-kv does not reply in time, it calls done with a timeout error, and the message may
 // still be appended.
 func (s *Strategy) append(
-	c *mailbox.Context, key string, w exchange.Write, timeout time.Duration, done func(offset wire.Appender, err error),
+	c *mailbox.Context, m mailbox.Send, w exchange.Write, timeout time.Duration,
+	done func(offset wire.Appender, err error),
 ) {
-	q := s.pending.AwaitOffset(c, timeout, done)
-	s.log(key).append(c, w, q.Part(0, key))
+	q := s.pending.AwaitOffset(c, m, timeout, done)
+	s.log(m.Body.Key).append(c, w, q.Part(0, m.Body.Key))
 }
 
 func (s *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	q := s.pending.Gather(c, len(keys), mailbox.TimeLeft(c, m), func(_ []mailbox.KeyValue, err error) { m.Finish(err) })
+	finish := func(_ []mailbox.KeyValue, err error) { m.Finish(err) }
+	q := s.pending.Gather(c, m, len(keys), mailbox.TimeLeft(c, m), finish)
 	for i, key := range keys {
 		s.log(key).commit(c, m.Body.Offsets[key], q.Part(i, key))
 	}
@@ -124,7 +126,7 @@ func (s *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 
 func (s *Strategy) List(c *mailbox.Context, m mailbox.List) {
 	keys := slices.Compact(slices.Sorted(slices.Values(m.Body.Keys)))
-	q := s.pending.Gather(c, len(keys), mailbox.TimeLeft(c, m), m.Finish)
+	q := s.pending.Gather(c, m, len(keys), mailbox.TimeLeft(c, m), m.Finish)
 	for i, key := range keys {
 		s.log(key).list(c, q.Part(i, key))
 	}
