@@ -288,3 +288,54 @@ func TestStateShowsTheIDOfAStoredRequest(t *testing.T) {
 		t.Errorf("the body of a record repeats its ID: %s", body)
 	}
 }
+
+// In this run, calls to lin-kv lose their first request, their retransmission or their reply.
+func TestLostMessagesOfACallCanBeFollowed(t *testing.T) {
+	t.Parallel()
+	const flags = "kafka --node-count 2 --rate 20 --time-limit 5 --latency 10 --p-loss 0.1"
+	run := eddytest.TracedRun(t, flags, "--strategy cas")
+	report := decoded[slowest.Report](t, eddytest.Output(t, "trace --slowest 5 --json", run))
+
+	var sends, replies int
+	for _, r := range report.Requests {
+		excerpt := eddytest.Output(t, "trace --follow", r.ID, run)
+		all := eddytest.Output(t, "trace --list 0 --follow", r.ID, run)
+		for _, a := range r.Attempts {
+			for _, lost := range a.Lost {
+				story := eddytest.Output(t, "trace --follow", lost.ID, run)
+				eddytest.ExpectMatches(t, story, `(^`+lost.ID+` \S+|with this ID) left [^:]*: dropped by the network`)
+				if lost.IsReply {
+					replies++
+					eddytest.ExpectMatches(t, story, ` stdout \S+ `+a.Type+` to `+a.Dest)
+				} else if a.OnPath {
+					sends++
+					marked := regexp.MustCompile(`stdout +` + lost.ID + ` .*DROPPED`)
+					if !marked.MatchString(excerpt) || !marked.MatchString(all) {
+						t.Errorf("%s is not marked as lost in both\n%s\nand\n%s", lost.ID, excerpt, all)
+					}
+				}
+			}
+		}
+	}
+	if sends == 0 || replies == 0 {
+		t.Errorf("the slowest requests have lost %d sends and %d replies, want both", sends, replies)
+	}
+
+	lost := 0
+	err := model.Open(run).Messages(func(m *model.Message) error {
+		if m.Lost != "" && wire.IsService(m.Dest) {
+			lost++
+		}
+		return nil
+	})
+	listing := eddytest.Output(t, "trace --list 0 --actor stdout", run)
+	marked := len(regexp.MustCompile(`to lin-kv .*DROPPED`).FindAllString(listing, -1))
+	if err != nil || marked != lost {
+		t.Errorf("%d requests to lin-kv are marked as lost, want %d (%v)", marked, lost, err)
+	}
+
+	held := report.Requests[0]
+	at := (held.At + held.Latency/2).String()
+	state := eddytest.Output(t, "trace --actor kafka --state", held.Node, "--at", at, run)
+	eddytest.ExpectMatches(t, state, `ID "`+held.ID+`"`)
+}

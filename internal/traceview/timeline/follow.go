@@ -51,6 +51,7 @@ type Step struct {
 
 	isWork   bool // an actor of the program took this step as a cause or an effect of the followed message
 	isShared bool // the step is on the critical path of the followed request, but is not among its effects
+	isPinned bool // the step sends a lost message of a call on that path, or a copy of the followed request
 
 	isPlain  bool           // the step is a plain line of the log
 	timing   logline.Timing // how the time of a log line is known
@@ -201,6 +202,9 @@ func follow(m *model.Run, of string) (*Timeline, error) {
 	if !onlyValue && isMessageID(of) {
 		// A key such as kafka/0/9 has the form of an ID, so an empty timeline decides nothing.
 		if s, err := followMessage(m, of); err != nil || !s.Empty() {
+			return s, err
+		}
+		if s, err := followUnrecorded(m, of); err != nil || s != nil {
 			return s, err
 		}
 	}
@@ -551,8 +555,8 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 
 // followMessage collects the causes and effects of a message. It stops at
 // ticks, because each tick causes all later ones. If an actor has held a client's request, it adds the request's
-// critical path.
-func followMessage(m *model.Run, id string) (*Timeline, error) {
+// critical path. The lost messages of the calls on that path are always added, and so are the given retransmissions.
+func followMessage(m *model.Run, id string, copies ...string) (*Timeline, error) {
 	r := m.Files()
 	family, err := familyOf(m, id)
 	if err != nil {
@@ -571,16 +575,19 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 		s.waits = DescribeWaits(path, true)
 	}
 
+	lost := lostOnPath(s.Attempts)
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
 		isRelated := family.includes(e) || repliesTo(e, id)
-		if !isRelated && (len(s.Holds) == 0 || !path.Includes(e)) {
+		isPinned := e.Actor == trace.Stdout && (lost[string(e.ID)] || slices.Contains(copies, string(e.ID)))
+		if !isRelated && !isPinned && (len(s.Holds) == 0 || !path.Includes(e)) {
 			return nil
 		}
 
 		step := stepOf(e)
 		step.isWork = !isRuntime(e.Actor)
 		step.isShared = !isRelated
+		step.isPinned = isPinned
 		if e.Actor == trace.Stdout {
 			sent[step.ID] = e.At
 		}
@@ -607,6 +614,61 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 		s.concludeMessage(m),
 	)
 }
+
+// followUnrecorded follows a message that only the network's journal has under the given ID, such as the lost reply of
+// a service. For a reply, it follows the request. It returns nil if the journal has no such message.
+func followUnrecorded(m *model.Run, id string) (*Timeline, error) {
+	var outcome string
+	var answered callName
+	err := m.Messages(func(message *model.Message) error {
+		if outcome != "" || !message.BetweenNodes() || message.Label() != id {
+			return nil
+		}
+
+		outcome = fmt.Sprintf("%s left %s for %s at %s", strings.TrimSpace(id+" "+report.Clip(message.Type())),
+			message.Src, message.Dest, report.Seconds(message.At))
+		if message.Lost != "" {
+			outcome += ": " + trace.LossWords(message.Lost)
+		}
+		answered = callName{message.Dest, message.Src, string(jsontext.NonNull(message.Body, "in_reply_to"))}
+		return nil
+	})
+	if err != nil || outcome == "" {
+		return nil, err
+	}
+
+	var copies []string
+	err = m.Files().Merged(func(e *trace.Record) error {
+		if e.Actor != trace.Stdout {
+			return nil
+		}
+		sent := callName{e.Node, e.Dest, string(jsontext.NonNull(e.BodyText(), "msg_id"))}
+		if e.Name() == id || (sent.msgID != "" && sent == answered) {
+			copies = append(copies, string(e.ID))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if copies == nil { // The trace of its sender is incomplete.
+		return &Timeline{Of: id, Conclusion: []string{outcome + "."}}, nil
+	}
+
+	if answered.msgID != "" {
+		outcome += ". It answers the call that began with " + copies[0]
+	}
+
+	// The first copy is the one whose causes lead to the caller.
+	s, err := followMessage(m, copies[0], copies[1:]...)
+	if s != nil {
+		s.Conclusion = slices.Insert(s.Conclusion, 0, outcome+".")
+	}
+	return s, err
+}
+
+// callName identifies a request and its retransmissions.
+type callName struct{ src, dest, msgID string }
 
 // repliesTo reports whether a record is a reply to the client's request with the given ID. If another node sends the
 // reply, its recorded causes need not lead back to the request.
@@ -769,8 +831,15 @@ func (s *Timeline) addLosses(m *model.Run) error {
 	return err
 }
 
-// losses describes the messages that the network lost and the replies that came too late, by their names.
-type losses map[string]string
+// losses describes the messages that the network lost and the replies that came too late, by their names. Messages
+// to and from clients and services are named by their msg_id, so a name also has its copies that did arrive.
+type losses map[string][]sending
+
+// sending is one of the messages that have the same name.
+type sending struct {
+	at, ended time.Duration
+	fate      string // empty if it was neither lost nor late
+}
 
 // tooLate is the delivery outcome of a reply that its client no longer waited for.
 const tooLate = "too late"
@@ -782,22 +851,59 @@ var afterExit = trace.LossWords(exits.Loss)
 func (s *Step) isDelivery() bool { return s.Actor == trace.Stdin && s.Event == trace.Receive }
 
 func readLosses(m *model.Run) (losses, error) {
+	mayHaveCopies := func(message *model.Message) bool {
+		return !wire.IsNode(message.Src) || !wire.IsNode(message.Dest)
+	}
+
 	lost := make(losses)
+	needsCopies := false
+	err := m.Messages(func(message *model.Message) error {
+		if fate := fateOf(message); fate != "" {
+			lost[message.Label()] = append(lost[message.Label()], sending{message.At, message.Ended, fate})
+			needsCopies = needsCopies || mayHaveCopies(message)
+		}
+		return nil
+	})
+	if err != nil || !needsCopies {
+		return lost, err
+	}
+
+	// A second pass avoids keeping the name of every message.
 	return lost, m.Messages(func(message *model.Message) error {
-		if message.Late {
-			lost[message.Label()] = tooLate
-		} else if message.Lost != "" {
-			lost[message.Label()] = trace.LossWords(message.Lost)
+		if mayHaveCopies(message) && fateOf(message) == "" && lost[message.Label()] != nil {
+			lost[message.Label()] = append(lost[message.Label()], sending{at: message.At, ended: message.Ended})
 		}
 		return nil
 	})
 }
 
+// fateOf returns why a message did not arrive, or that it came too late. Otherwise it returns "".
+func fateOf(message *model.Message) string {
+	switch {
+	case message.Late:
+		return tooLate
+	case message.Lost != "":
+		return trace.LossWords(message.Lost)
+	}
+	return ""
+}
+
+// mark sets the fate of a step to that of the message with its name that is nearest in time. The times need not be
+// equal, because a node's clock may differ from the network's.
 func (l losses) mark(s *Step) {
-	if s.Actor == trace.Stdout {
-		s.Fate = l[s.name]
-	} else if s.isDelivery() && l[s.ID] == afterExit {
-		s.Fate = afterExit
+	name := s.name
+	distance := func(c sending) time.Duration { return (c.at - s.At).Abs() }
+	if s.isDelivery() {
+		name = s.ID
+		distance = func(c sending) time.Duration { return (c.ended - s.At).Abs() }
+	}
+
+	var nearest sending
+	if copies := l[name]; copies != nil {
+		nearest = slices.MinFunc(copies, func(a, b sending) int { return cmp.Compare(distance(a), distance(b)) })
+	}
+	if s.Actor == trace.Stdout || nearest.fate == afterExit {
+		s.Fate = nearest.fate
 	}
 }
 

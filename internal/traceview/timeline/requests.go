@@ -52,7 +52,23 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 	default:
 		s.conclude("%s reached %s %s at %s.", name, last.Node, last.Actor, report.Seconds(last.At))
 	}
+
+	if first.isDelivery() && wire.IsService(first.Peer) && first.Fate == "" {
+		return s.concludeLostCopies(m, first.Peer)
+	}
 	return nil
+}
+
+// concludeLostCopies names the lost replies of a service that have the same ID as the followed one, which has arrived.
+// They answer other copies of the same request.
+func (s *Timeline) concludeLostCopies(m *model.Run, service string) error {
+	return m.Messages(func(message *model.Message) error {
+		if message.Lost != "" && message.Src == service && message.Label() == s.Of {
+			s.conclude("Another reply with this ID left %s for %s at %s: %s.",
+				service, message.Dest, report.Seconds(message.At), trace.LossWords(message.Lost))
+		}
+		return nil
+	})
 }
 
 // concludeRequest states the outcome of a client's request, and the faults that affected its node meanwhile.

@@ -92,7 +92,7 @@ func (s *Timeline) Shows(id string) bool {
 func (s *Timeline) keeps(level int, step *Step) bool {
 	isHandling := !isCrossing(step) && (s.ofKey || step.Event == trace.Receive || step.Event == trace.Tick)
 	switch {
-	case level == allSteps, step.isWork, s.isSubject(step):
+	case level == allSteps, step.isWork, step.isPinned, s.isSubject(step):
 		return true
 	case level == withoutRPC:
 		return !isHandling || step.Actor != model.RPC
@@ -132,6 +132,7 @@ func (s *Timeline) linesAt(level int, steps []Step) (lines []*entry) {
 		}
 
 		link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
+		link.isPinned = step.isPinned
 		if s.ofKey {
 			link.Peer = "" // Many clients send the same final requests.
 		}
@@ -165,27 +166,53 @@ func (s *Timeline) linesAt(level int, steps []Step) (lines []*entry) {
 	return lines
 }
 
-// withoutMiddle shortens lines to limit, by replacing those in the middle with a gap.
+// withoutMiddle shortens lines to limit, by replacing those in the middle with gaps. The subject and the pinned steps
+// stay, as far as they fit.
 func (s *Timeline) withoutMiddle(lines []*entry, limit int) []*entry {
-	head := limit / 2
-	hidden := len(lines) - limit + 1
-
-	// If the gap would hide the subject, it begins after that line, which then follows a gap of its own.
-	subject := slices.IndexFunc(lines, func(line *entry) bool { return s.isSubject(&line.Step) })
-	switch {
-	case subject < head || subject >= head+hidden || head < 2:
-	case subject == head+hidden-1:
-		head--
-	default:
-		return withGap(withGap(lines, subject+1, head+hidden), head-2, subject)
+	var pinned []int
+	if subject := slices.IndexFunc(lines, func(line *entry) bool { return s.isSubject(&line.Step) }); subject >= 0 {
+		pinned = append(pinned, subject)
 	}
-	return withGap(lines, head, head+hidden)
+	for i, line := range lines {
+		if line.isPinned {
+			pinned = append(pinned, i)
+		}
+	}
+	pinned = pinned[:min(len(pinned), max(limit/2-1, 0))] // Each may need a gap of its own.
+
+	head := limit / 2
+	tail := limit - head - 1
+	for {
+		short := withGaps(lines, func(i int) bool {
+			return i < head || i >= len(lines)-tail || slices.Contains(pinned, i)
+		})
+		switch {
+		case len(short) <= limit:
+			return short
+		case head > 0 && head+1 >= tail: // The end has the outcome, so it gets slightly more room.
+			head--
+		default:
+			tail--
+		}
+	}
 }
 
-// withGap replaces some lines with one that counts them.
-func withGap(lines []*entry, from, until int) []*entry {
-	gap := &entry{At: lines[from].At, omitted: until - from, until: lines[until-1].At}
-	return slices.Concat(lines[:from], []*entry{gap}, lines[until:])
+// withGaps replaces each sequence of several lines that are not kept with one line that counts them.
+func withGaps(lines []*entry, isKept func(i int) bool) (short []*entry) {
+	for from := 0; from < len(lines); {
+		until := from + 1
+		for !isKept(from) && until < len(lines) && !isKept(until) {
+			until++
+		}
+
+		line := lines[from]
+		if until-from > 1 {
+			line = &entry{At: line.At, omitted: until - from, until: lines[until-1].At}
+		}
+		short = append(short, line)
+		from = until
+	}
+	return short
 }
 
 // writeSteps writes the steps, with the faults between them.

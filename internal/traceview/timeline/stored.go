@@ -43,9 +43,23 @@ func pathOf(m *model.Run, id string) (*critical.Path, error) {
 	return paths[0], nil
 }
 
+// lostOnPath returns the IDs of the lost messages of the calls on a path.
+func lostOnPath(attempts []critical.Attempt) map[string]bool {
+	ids := make(map[string]bool)
+	for _, a := range attempts {
+		if a.OnPath {
+			for _, lost := range a.Lost {
+				ids[lost.ID] = true
+			}
+		}
+	}
+	return ids
+}
+
 // DescribeWaits returns the lines that say which actors have held a request, and which calls and messages failed in
 // that time. With allCalls, they also have the successful calls on its path. If no actor has held the request, they
-// have only the calls on its path that lost a message.
+// have only the calls on its path that lost a message. The calls on the path come first, in the order of time. The
+// others follow, starting with the one that was open for the most of the request's time.
 func DescribeWaits(p *critical.Path, allCalls bool) (lines []string) {
 	longest := slices.SortedStableFunc(slices.Values(p.Holds), func(a, b critical.Hold) int {
 		return cmp.Compare(b.Until-b.From, a.Until-a.From)
@@ -58,17 +72,24 @@ func DescribeWaits(p *critical.Path, allCalls bool) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s %s held %s for %s", h.Node, h.Actor, what, Short(h.Until-h.From)))
 	}
 
-	groups := foldAttempts(slices.DeleteFunc(slices.Clone(p.Attempts), func(a critical.Attempt) bool {
+	groups := foldAttempts(p.Request, slices.DeleteFunc(slices.Clone(p.Attempts), func(a critical.Attempt) bool {
 		if len(p.Holds) == 0 {
 			return len(a.Lost) == 0
 		}
 		return !allCalls && !a.Failed()
 	}))
 
-	// If there are too many, the lost messages and the timeouts matter most.
-	slices.SortStableFunc(groups, func(a, b *attemptGroup) int { return a.rank() - b.rank() })
+	// If there are too many, those on the path matter most, and then the lost messages and the timeouts.
+	slices.SortStableFunc(groups, func(a, b *attemptGroup) int {
+		return cmp.Or(pathFirst(a, b), a.rank()-b.rank(), cmp.Compare(b.overlap, a.overlap))
+	})
 	shown := groups[:min(len(groups), attemptKindsMax)]
-	slices.SortStableFunc(shown, func(a, b *attemptGroup) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(shown, func(a, b *attemptGroup) int {
+		if a.OnPath && b.OnPath {
+			return cmp.Compare(a.At, b.At)
+		}
+		return cmp.Or(pathFirst(a, b), cmp.Compare(b.overlap, a.overlap), cmp.Compare(a.At, b.At))
+	})
 	for _, group := range shown {
 		lines = append(lines, group.lines()...)
 	}
@@ -82,12 +103,24 @@ func DescribeWaits(p *critical.Path, allCalls bool) (lines []string) {
 // attemptGroup stands for attempts that differ only in their times. It holds the first, with the losses of all.
 type attemptGroup struct {
 	critical.Attempt
-	count int
-	last  time.Duration // the time at which the last one began
+	count   int
+	last    time.Duration // the time at which the last one began
+	overlap time.Duration // the longest time for which one of them and the request were both open
 }
 
-// foldAttempts groups the attempts that have the same sender, receiver, type and outcome.
-func foldAttempts(all []critical.Attempt) (groups []*attemptGroup) {
+// pathFirst orders the groups on the path before the others.
+func pathFirst(a, b *attemptGroup) int {
+	switch {
+	case a.OnPath == b.OnPath:
+		return 0
+	case a.OnPath:
+		return -1
+	}
+	return 1
+}
+
+// foldAttempts groups the attempts during a request that have the same sender, receiver, type and outcome.
+func foldAttempts(q *model.Request, all []critical.Attempt) (groups []*attemptGroup) {
 	type kind struct {
 		node, actor, typ, dest, outcome string
 		isOnPath, hasLoss               bool
@@ -106,6 +139,7 @@ func foldAttempts(all []critical.Attempt) (groups []*attemptGroup) {
 
 		group.count++
 		group.last = a.At
+		group.overlap = max(group.overlap, min(a.Until, q.Began+critical.Latency(q))-max(a.At, q.Began))
 		group.Lost = append(group.Lost, a.Lost...)
 	}
 	return groups
@@ -127,14 +161,12 @@ func outcomeOf(a *critical.Attempt) string {
 // rank is lower for the groups that are more likely to explain a delay.
 func (g *attemptGroup) rank() int {
 	switch {
-	case g.TimedOut:
+	case g.TimedOut || len(g.Lost) > 0:
 		return 0
-	case len(g.Lost) > 0:
-		return 1
 	case g.Failed():
-		return 2
+		return 1
 	}
-	return 3
+	return 2
 }
 
 // lines describes the group, and then its lost messages.
