@@ -118,7 +118,7 @@
 //  2. Write it in both encoders: actor/node/internal/tracing/records.go and actor/zaplog/zaplog.go. Test it in
 //     actor/node/trace_test.go.
 //  3. Add it to [Record], and read it in parse.go. For the exports, write it in otlp.go and perfetto.go.
-//  4. The listings of eddy trace are in internal/traceview/timeline. Add the field to Step in follow.go, print it in
+//  4. The listings of eddy trace are in internal/traceview/timeline. Add the field to Step in step.go, print it in
 //     timeline.go, and decide in fold.go and screen.go what becomes of it when similar rows are merged.
 //  5. For SQL, add a column to rows.go and schema.sql in internal/show/tables.
 //  6. Describe it in docs/log-formats.md and docs/lnav.json.

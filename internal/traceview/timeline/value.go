@@ -166,7 +166,8 @@ func (v *ValueTrace) findOmissions() error {
 
 	gaps, err := v.model.Gaps()
 	recordsSuffice := v.hasStates || files.Messages == "" // Without a journal, the records have the messages.
-	if err != nil || gaps == "" && recordsSuffice {
+	isComplete := gaps == "" && recordsSuffice
+	if err != nil || isComplete {
 		return err
 	}
 	v.omissions, err = v.model.Omissions()
