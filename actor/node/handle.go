@@ -86,6 +86,10 @@ type route struct {
 	watch     *replyWatch      // nil unless the route leads to a method
 	first     firstRequest
 
+	// hasDynamicReply is set if the type of a reply's fields is an interface. Each reply is then checked for mistakes,
+	// whereas any other type is checked only once, when the route is declared.
+	hasDynamicReply bool
+
 	// These lists have an element for each shard, or only one.
 	receivers []*kernel.Actor
 	paths     []string
@@ -102,6 +106,8 @@ func (n *Node) newRoute(typ string, body, reply, message reflect.Type, typed rou
 		typed:     typed,
 		watch:     newReplyWatch(typ, message),
 		first:     newFirstRequest(body),
+
+		hasDynamicReply: reply.Kind() == reflect.Interface,
 	}
 }
 

@@ -191,6 +191,7 @@ func (in *ingress) originOf(r *route, d *delivery) origin {
 		node:       in.node,
 		from:       d.Src,
 		typ:        r.replyType,
+		isDynamic:  r.hasDynamicReply,
 		id:         d.MsgID,
 		wantsReply: wantsReply(d.Message),
 		arrived:    d.at - d.aged,

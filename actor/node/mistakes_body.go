@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/opaque"
@@ -94,7 +95,13 @@ func classifyFields(t reflect.Type) (hasVisible, hasHidden bool) {
 }
 
 // isExcluded reports whether the program has chosen that JSON ignores a field.
-func isExcluded(f reflect.StructField) bool { return f.Name == "_" || f.Tag.Get("json") == "-" }
+func isExcluded(f reflect.StructField) bool {
+	if f.Name == "_" {
+		return true
+	}
+	// This runs for each message that a program sends, and the search is much faster than parsing the tag.
+	return strings.Contains(string(f.Tag), `"-"`) && f.Tag.Get("json") == "-"
+}
 
 // hasCodec reports whether t encodes or decodes itself.
 func hasCodec(t reflect.Type) bool {

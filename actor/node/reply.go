@@ -21,6 +21,7 @@ type origin struct {
 	typ        string           // message type of the reply
 	id         int64            // msg_id of the request
 	wantsReply bool             // the sender waits for a reply
+	isDynamic  bool             // see route.hasDynamicReply
 	arrived    time.Duration    // the time from which the sender's timeout is counted
 	deadline   time.Duration    // see Request.Deadline
 	ticket     admission.Ticket // zero unless the admitter counts the request
@@ -69,7 +70,9 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 
 	kernel.Untie(t)
 	o.duty.fulfil()
-	n.checkFields(fields)
+	if o.isDynamic {
+		n.checkFields(fields)
+	}
 	if o.typ == handover.Type+"_ok" {
 		// The poll of an orderly stop comes from the node itself, so its reply is not written.
 		n.reportStatus(fields)
