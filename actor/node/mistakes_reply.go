@@ -24,7 +24,7 @@ type replyWatch struct {
 	declared panicsite.Stack // the call that has declared the route
 
 	replied chan struct{}             // holds a token once a peer has had a reply; nil when the watch is over
-	first   []weak.Pointer[replyDuty] // of the first watchedRequests
+	first   []weak.Pointer[replyDuty] // has an element for each of the first watchedRequests requests
 	expired int                       // the number of requests that have timed out
 }
 

@@ -34,8 +34,8 @@
 //
 // # Differences from encoding/json
 //
-// The comment of [Shape] lists the differences in reading a body, and that of [AppendMessage] those in writing one.
-// These rarer cases apply too:
+// See [Shape] for the differences in reading a body, and [AppendMessage] for the differences in writing one. These
+// rarer cases apply too:
 //
 //   - In an any, an integer beyond ±2^53, or a number beyond the range of a float64, becomes a json.Number.
 //   - Text that is not Unicode, such as "\ud800", is an error in a nested value even if the text is not stored.

@@ -8,6 +8,7 @@
 //
 // A run is deterministic, byte for byte, provided that the program behaves the same way given the same input, times and
 // random numbers.
+//
 // # Costs
 //
 // A message costs about 20 µs of CPU time in native Go, 300 µs in Go as WebAssembly, 20 µs in Rust and 7 µs in C.

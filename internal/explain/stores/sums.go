@@ -186,7 +186,8 @@ func (l *lineage) add(a *Access, node *nodeHistory, growOnly bool) {
 			rewritesLastRead := step.Sign() == 0 && read == reads[len(reads)-1]
 			// If the node has itself replaced the value that it read, writing that value sets the key back; see below.
 			hasReplacedIt := slices.ContainsFunc(recent[:i], func(later *write) bool { return later.Node == a.Node })
-			if included == nil && (!rewritesLastRead || hasReplacedIt && growOnly) {
+			isHarmless := rewritesLastRead && !(hasReplacedIt && growOnly)
+			if included == nil && !isHarmless {
 				continue
 			}
 			read.used = true

@@ -124,10 +124,11 @@ func (s *Server) rejectionReason(r *http.Request) string {
 	otherOrigin := origin != "" && origin != "http://"+r.Host
 	otherSite := site != "" && site != "same-origin" && site != "none"
 
+	isEmbedded := otherSite && !isTopLevelNavigation(r) // Another site may link to a page, but not load it.
 	switch {
 	case !slices.Contains(s.hosts, r.Host):
 		return "this page is served only to this machine: open the address that eddy printed"
-	case otherOrigin || otherSite && !isTopLevelNavigation(r):
+	case otherOrigin || isEmbedded:
 		return "cross-origin requests are not allowed: open the address that eddy printed"
 	case subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) != 1:
 		return "the token in the address is missing, or belongs to an eddy process that has exited: " +

@@ -77,7 +77,8 @@ const (
 	// actor before the panic's value, and has the stack after it.
 	lineEndBytes = 1 << 20
 
-	raceBytesMax     = 64 << 10 // of one report of the race detector
+	// These limit the text that is kept from one report of the race detector, and from all its reports in a run.
+	raceBytesMax     = 64 << 10
 	allRacesBytesMax = 16 << 20
 )
 

@@ -42,8 +42,8 @@ func (m *Run) Omissions() (string, error) {
 // because the sampling of messages began while the request was open.
 func (m *Run) MayOmitReply(q *Request) bool {
 	from := m.Files().Sampled
-	isKnown := q.HasReply() || q.Op != nil && q.Op.LastRequest == q && q.Error == Timeout
-	return from > 0 && q.Ended >= from && !isKnown
+	hasTimedOut := q.Op != nil && q.Op.LastRequest == q && q.Error == Timeout // The history shows that.
+	return from > 0 && q.Ended >= from && !q.HasReply() && !hasTimedOut
 }
 
 // IsUnfinished reports whether the run was interrupted or is still running.

@@ -64,8 +64,8 @@ func byDefault(e evidence) bool { return e.flags == "" && e.mistake != "race" }
 // failsTheVerdict is for eddy bench, to which a target is only a criterion for the ranks.
 func failsTheVerdict(e evidence) bool { return !e.isMissedTarget() }
 
-// inMaelstromsFlags is for the commands that have only a challenge's official flags, which for a target mean 25
-// processes, or only Maelstrom's.
+// inMaelstromsFlags is for the commands that cannot take Eddy's flags for the checks. They also skip the missed target,
+// because each run would start 25 processes.
 func inMaelstromsFlags(e evidence) bool { return e.flags == "" && !e.isMissedTarget() }
 
 // sharedVariable is the mistake of the program in testdata/shared.

@@ -299,7 +299,7 @@ func (w *walk) beforeTimer(e *event) *event {
 	switch {
 	case setter != nil:
 		w.take(onDisk(e, Timer), setter.end(), where)
-	case !w.isPartial || isRuntime(e): // Otherwise the missing record may be that of the previous tick.
+	case !w.isPartial || isRuntime(e): // Otherwise the record of the previous tick may be missing.
 		w.take(onDisk(e, Timer), w.floor, where)
 	}
 

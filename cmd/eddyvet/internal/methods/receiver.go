@@ -78,7 +78,9 @@ func (c *checker) usesNewValue(d *ast.FuncDecl, pos token.Pos, field string) (us
 				return isStruct && !api.InRuntime(packageOf(other.Type()))
 			}
 		case *ast.Ident:
-			uses = uses || c.pass.TypesInfo.Uses[n] == receiver && n.Pos() >= from
+			if c.pass.TypesInfo.Uses[n] == receiver && n.Pos() >= from {
+				uses = true
+			}
 		}
 		return true
 	})
@@ -102,7 +104,8 @@ func (c *checker) isSetOutside(methods map[*ast.FuncDecl]bool, field string) boo
 			outermost = outermost.Parent()
 		}
 		receiver := outermost.Signature.Recv()
-		if methods[c.declared[program.Object(outermost)]] || receiver != nil && !isPointer(receiver.Type()) {
+		hasValueReceiver := receiver != nil && !isPointer(receiver.Type())
+		if hasValueReceiver || methods[c.declared[program.Object(outermost)]] {
 			continue
 		}
 
