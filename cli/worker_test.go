@@ -292,7 +292,8 @@ func TestWorkerStartsOnlyItsOwnServicesAndAllowedPrograms(t *testing.T) {
 		"is not a flag":                      `{"workload":"broadcast","args":["sh"]}`,
 		"expected a relative path":           `{"workload":"broadcast","args":["--data","/etc"]}`,
 		"expected a relative path, insid":    `{"workload":"broadcast","args":["--data","../../x"]}`,
-		"only EDDY_TRACE is allowed":         `{"workload":"broadcast","env":["LD_PRELOAD=/tmp/evil.so"]}`,
+		"a worker allows only":               `{"workload":"broadcast","env":["LD_PRELOAD=/tmp/evil.so"]}`,
+		"a worker allows only EDDY_":         `{"workload":"broadcast","env":["EDDY_PROFILE=/tmp"]}`,
 	} {
 		if _, err := bare.Command(json.RawMessage(work), ""); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(want)) {
 			t.Errorf("%s: got the error %v, want one that contains %q", work, err, strings.TrimSpace(want))

@@ -5,13 +5,16 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"eddy/internal/cli/program"
 	"eddy/internal/remote"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
 )
 
@@ -41,10 +44,9 @@ func awaitWorkers(t *testing.T, url string, workers int) {
 	}
 }
 
-// This test is not parallel, because the workers have to announce themselves and compile a program within fixed times.
-func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
-	testscale.CheckOnly(t)
-	bin := eddytest.Executable(t)
+// startWorkers starts two workers that may run the programs next to bin, and returns the URL of their server.
+func startWorkers(t *testing.T, bin string) (url string) {
+	t.Helper()
 	worker := exec.Command(bin, "worker", "--listen", "127.0.0.1:0", "--name", "one", "--allow-bin", filepath.Dir(bin))
 	said, err := worker.StdoutPipe()
 	if err != nil {
@@ -54,7 +56,6 @@ func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := bufio.NewScanner(said)
-	url := ""
 	for lines.Scan() && !strings.HasPrefix(lines.Text(), "Worker one") {
 		url = strings.TrimSuffix(strings.Fields(lines.Text())[3], ",")
 	}
@@ -69,7 +70,42 @@ func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
 		}
 	})
 	awaitWorkers(t, url, 2)
-	elsewhere := "--engine nats --on " + url
+	return url
+}
+
+// This test is not parallel, because the workers have to announce themselves within a fixed time.
+func TestActorSettingsReachNodesOnWorkers(t *testing.T) {
+	testscale.CheckOnly(t)
+	inputs.Module()
+	bin := eddytest.Executable(t)
+	gset := filepath.Join(filepath.Dir(bin), "gset")
+	if out, err := exec.Command("go", "build", "-o", gset, "../../../examples/gset").CombinedOutput(); err != nil {
+		t.Fatalf("build the node: %v\n%s", err, out)
+	}
+
+	const line = "test g-set --quiet --node-count 2 --rate 20 --time-limit 2 --recovery 0s --engine nats"
+	var tests sync.WaitGroup
+	for _, where := range [][]string{{"--bin", gset}, {"--bin", "gset", "--on", startWorkers(t, bin)}} {
+		for setting, want := range map[string]string{
+			"ticker:interval=1h": `messages per op 0 between nodes`,
+			"set:interval=1h":    `COULD NOT RUN: --actor: set has no interval`,
+		} {
+			test := exec.Command(bin, slices.Concat(strings.Fields(line), where, []string{"--actor", setting})...)
+			test.Dir = t.TempDir()
+			tests.Go(func() {
+				out, _ := test.CombinedOutput() // Neither run passes.
+				eddytest.ExpectMatches(t, string(out), want)
+			})
+		}
+	}
+	tests.Wait()
+}
+
+// This test is not parallel, because the workers have to announce themselves and compile a program within fixed times.
+func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
+	testscale.CheckOnly(t)
+	bin := eddytest.Executable(t)
+	elsewhere := "--engine nats --on " + startWorkers(t, bin)
 	host, err := program.NewWASIHost()
 	if err != nil {
 		t.Fatal(err)

@@ -37,21 +37,17 @@ func (in *instruments) declare(flags *pflag.FlagSet) {
 
 // apply validates the flags and adds the environment variable that enables metrics to the options.
 func (in *instruments) apply(flags *pflag.FlagSet, engine string, noStore bool, o *testbench.Options) error {
-	remote := engine == workers.EngineNATS // Workers do not accept additional environment variables.
-	asksForMetrics := flags.Changed("metrics") && in.metrics != 0
-	needsLocalNodes := in.profile || asksForMetrics
+	remote := engine == workers.EngineNATS // The files that a node writes on a worker never reach the store.
 	switch {
-	case remote && needsLocalNodes:
-		return errors.New("--profile and --metrics need nodes on this machine: remove --engine nats")
+	case in.profile && remote:
+		return errors.New("--profile needs nodes on this machine: remove --engine nats")
 	case in.profile && noStore:
 		return errors.New("--profile stores files with the run: remove --no-store")
-	case remote:
-		return nil
 	case o.LogStderr && !flags.Changed("metrics"): // Metrics would flood the terminal.
 		in.metrics = 0
 	}
 
-	o.Record = !in.noRecord && !noStore
+	o.Record = !in.noRecord && !noStore && !remote
 	o.Env = append(o.Env, node.MetricsVariable+"="+in.metrics.String())
 	return serve.CheckMetrics(in.metrics)
 }

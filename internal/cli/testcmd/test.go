@@ -162,10 +162,7 @@ func (c *testCommand) resolveNodes(flags *pflag.FlagSet, p *plan) (err error) {
 	}
 
 	p.actorFlags = slices.Concat(p.nodes.Overrides, o.Overrides)
-	switch {
-	case len(o.Overrides) > 0 && c.engine == workers.EngineNATS:
-		return errors.New("--actor cannot be used with --engine nats: pass it to the nodes instead, after --")
-	case len(p.actorFlags) > 0 && c.instruments.metrics == 0 && c.engine != workers.EngineNATS:
+	if len(p.actorFlags) > 0 && c.instruments.metrics == 0 {
 		o.Env = append(o.Env, node.MetricsVariable+"=1s") // The metrics reveal which actors exist.
 	}
 	if err := errors.Join(o.Validate(), overrides.CheckLive(p.nodes.Overrides)); err != nil {
@@ -223,7 +220,7 @@ func (c *testCommand) runOnce(p *plan, i int) error {
 
 // explain checks that the nodes have applied the values of --actor, and finds the cause of a failure.
 func (c *testCommand) explain(p *plan, outcome *testbench.Outcome, traced bool) {
-	if len(p.actorFlags) > 0 && c.engine != workers.EngineNATS {
+	if len(p.actorFlags) > 0 {
 		liveactors.Read(outcome, p.actorFlags)
 	}
 	if errors.Is(outcome.Err, overrides.ErrNotApplied) { // The verdict holds for the nodes' own settings.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/actor/node"
 	"eddy/internal/cli/program"
 	"eddy/internal/logformat/overload"
 )
@@ -25,6 +26,9 @@ type Commands struct {
 	accepted   []string          // the workload and the flags of the last valid node of a service
 }
 
+// allowedVariables are the environment variables that a test may set for a node. None of them names a file.
+var allowedVariables = []string{node.ActorsVariable, node.MetricsVariable, node.TraceVariable, overload.TimeoutVariable}
+
 // Command returns the command that starts the node described by work. Uploaded programs are stored in dir.
 func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) {
 	var node nodeWork
@@ -33,9 +37,9 @@ func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) 
 	}
 
 	for _, variable := range node.Env {
-		if name, _, _ := strings.Cut(variable, "="); name != "EDDY_TRACE" && name != overload.TimeoutVariable {
-			return nil, fmt.Errorf("it sets %.40q in the environment; only EDDY_TRACE is allowed, apart from %s",
-				variable, overload.TimeoutVariable)
+		if name, _, _ := strings.Cut(variable, "="); !slices.Contains(allowedVariables, name) {
+			return nil, fmt.Errorf("it sets %.40q in the environment; a worker allows only %s",
+				variable, strings.Join(allowedVariables, ", "))
 		}
 	}
 

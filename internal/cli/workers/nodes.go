@@ -20,7 +20,6 @@ import (
 	"eddy/internal/engine"
 	"eddy/internal/engine/programs"
 	"eddy/internal/engine/realtime"
-	"eddy/internal/logformat/overload"
 	"eddy/internal/remote"
 	"eddy/testbench"
 )
@@ -72,14 +71,13 @@ func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 // Settle determines what the workers run. bin and args are the values that the user gave, and o holds the command that
 // would start a node on this machine.
 func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
-	timeout := []string{overload.Variable(o.RequestTimeout())}
 	switch {
 	case r.on == embedded:
 		path, err := realtime.FindProgram(o.Bin)
-		r.node = nodeWork{Bin: path, Args: o.Args, Env: append(timeout, o.Env...)}
+		r.node = nodeWork{Bin: path, Args: o.Args}
 		return err
 	case bin == "":
-		r.node = nodeWork{Workload: o.Workload, Args: args, Env: timeout}
+		r.node = nodeWork{Workload: o.Workload, Args: args}
 	case programs.IsWASM(bin):
 		r.node = nodeWork{Bin: filepath.Base(bin), Args: args}
 		r.program = bin
@@ -87,7 +85,7 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: "+
 			"specify the file name in that directory, such as --bin %s", bin, shell.Quote(filepath.Base(bin)))
 	default:
-		r.node = nodeWork{Bin: bin, Args: args, Env: append(timeout, o.Env...)}
+		r.node = nodeWork{Bin: bin, Args: args}
 	}
 	return nil
 }
@@ -102,6 +100,7 @@ func (r *Nodes) Engine() engine.Engine {
 }
 
 func (r *Nodes) run(job engine.Job) testbench.Outcome {
+	r.node.Env = job.Options.NodeEnv("") // Only a recording needs the directory, and these nodes make none.
 	bench, work, closeBench, err := r.openBench()
 	if err != nil {
 		return testbench.Outcome{Options: job.Options, Meta: job.Meta, Err: err}
