@@ -37,7 +37,8 @@
 // Eddyvet follows calls from handlers and constructors, even into other packages, but reports nothing when it is
 // unsure. It knows only a fixed list of blocking functions in other modules, resolves interfaces only within one
 // package, does not follow a function in a field of a message, trusts a flag that guards a buffer, and skips tests.
-// It can miss memory that a parent passes to a child's constructor.
+// It can miss memory that a parent passes to a child's constructor. If a function and its callees store more than 512
+// references, it ignores those in the memory that they have allocated.
 //
 // The handlers of an actor of actor.Own are its constructor, its optional methods, and the functions that the package
 // passes to actor.To, actor.With, actor.Tick, node.Serve, node.Accept or task.Ask. Eddyvet misses a function that gets

@@ -100,6 +100,11 @@ func reversePostorder(f *ssa.Function) (blocks []*ssa.BasicBlock, loops bool) {
 	return blocks, loops
 }
 
+// cellsMax bounds the references in a summary. Each call gives its own names to the memory that the callee allocates,
+// so their number can double with each level of calls. Beyond the bound, a summary omits the references inside that
+// memory, which then looks like the result of an unknown function.
+const cellsMax = 512
+
 // summarize adds the state of memory at the function's exit to its summary.
 func (f *function) summarize(exit *heap) {
 	s := f.summary
@@ -119,6 +124,10 @@ func (f *function) summarize(exit *heap) {
 			s.Cells[cell] = v
 		}
 	}
+	if len(s.Cells) > cellsMax {
+		maps.DeleteFunc(s.Cells, func(cell Path, _ value) bool { return !cell.outer() })
+	}
+
 	s.Given = f.visibleShares(exit.given, visible)
 	s.Kept = f.visibleShares(exit.kept, visible)
 	s.Callbacks = withoutOptionalStarts(s.Callbacks)
