@@ -107,13 +107,33 @@ func TestEvidenceGivesTheSameVerdictInEveryCommand(t *testing.T) {
 	// Most runs wait for real time to pass, so more of them run at once than -parallel would allow.
 	running := make(chan struct{}, 12)
 	var all sync.WaitGroup
+
+	// The first run of a program fills the caches. The others wait for it, because each would repeat that build.
+	type program struct {
+		engine      engineSet
+		hasDetector bool
+	}
+	firstRuns := make(map[program]chan struct{})
+
 	for _, e := range allEvidence {
 		for _, c := range commands {
 			if !c.sees(e) {
 				continue
 			}
-			running <- struct{}{}
+
+			p := program{c.engine, e.mistake == "race"}
+			finished := make(chan struct{})
+			first, hasRun := firstRuns[p]
+			if !hasRun {
+				firstRuns[p] = finished
+			}
+
 			all.Go(func() {
+				defer close(finished)
+				if hasRun {
+					<-first
+				}
+				running <- struct{}{}
 				defer func() { <-running }()
 				t.Run(e.mistake+"/"+c.name, func(t *testing.T) { c.check(newSession(t, built, e, c.engine)) })
 			})
