@@ -87,7 +87,7 @@ func TestConcurrentSendersWaitForAtMostTwoLaps(t *testing.T) {
 	)
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live())
-		defer sys.Stop(time.Hour)
+		defer sys.Stop(time.Second) // The busy actors never finish their work, so they run for much of this time.
 
 		type request = actor.Reply[int]
 		idle := actor.Spawn(sys, "idle", func(*actor.Context[request]) actor.Actor[request] {
