@@ -210,22 +210,26 @@ func (t Target) userFlags(dir string) (flags []string, suffix string, err error)
 // tagsIn returns the build tags in flags. Tags on the command line replace those of GOFLAGS.
 func tagsIn(flags []string) (tags []string) {
 	for _, flag := range flags {
-		if name, value, _ := strings.Cut(strings.TrimLeft(flag, "-"), "="); name == "tags" {
+		if _, value, _ := strings.Cut(flag, "="); flagName(flag) == "tags" {
 			tags = strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' })
 		}
 	}
 	return tags
 }
 
-// stripFlags returns the flags that omit debug information. It returns none if the user has set flags for the compiler
-// or the linker, because flags on the command line would replace those.
+// stripFlags returns the flags that omit debug information. It leaves out the compiler's or the linker's if the user
+// has set flags for that tool, because a flag on the command line would replace those.
 func stripFlags(users []string) []string {
-	for _, flag := range users {
-		if name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "="); name == "gcflags" || name == "ldflags" {
-			return nil
-		}
+	isSetByUser := func(own string) bool {
+		return slices.ContainsFunc(users, func(flag string) bool { return flagName(flag) == flagName(own) })
 	}
-	return []string{"-gcflags=all=-dwarf=false", "-ldflags=-w"}
+	return slices.DeleteFunc([]string{"-gcflags=all=-dwarf=false", "-ldflags=-w"}, isSetByUser)
+}
+
+// flagName returns the name in a flag such as --tags=a,b.
+func flagName(flag string) string {
+	name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+	return name
 }
 
 // NoGo returns the error for a directory that cannot be built because the go command is missing.

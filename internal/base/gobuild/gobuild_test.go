@@ -10,9 +10,14 @@ import (
 )
 
 func TestStrippingReplacesNoFlagOfTheUser(t *testing.T) {
-	for flag, strips := range map[string]bool{"-tags=ldflags": true, "-ldflags=-X main.v=1": false, "--gcflags=-l": false} {
-		if got := stripFlags([]string{"-v", flag}); (got != nil) != strips {
-			t.Errorf("GOFLAGS=%s: the added flags are %q", flag, got)
+	for flags, want := range map[string]string{
+		"-v -tags=ldflags":        "-gcflags=all=-dwarf=false -ldflags=-w",
+		"-v -ldflags=-X=main.v=1": "-gcflags=all=-dwarf=false",
+		"-v --gcflags=-l":         "-ldflags=-w",
+		"-gcflags=-l -ldflags=-s": "",
+	} {
+		if got := strings.Join(stripFlags(strings.Fields(flags)), " "); got != want {
+			t.Errorf("GOFLAGS=%s: the added flags are %q, want %q", flags, got, want)
 		}
 	}
 }
