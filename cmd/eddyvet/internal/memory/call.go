@@ -262,6 +262,8 @@ type binding struct {
 	args   []ssa.Value    // the arguments, if the call is an instruction of the caller
 	before *heap
 	site   string // identifies the call in the names of the memory that it allocates
+
+	resolved map[Path]value // the results of [binding.resolve], because a summary names the same memory many times
 }
 
 // bind returns nil if the callee or its summary is unknown. Missing arguments refer to no memory.
@@ -280,7 +282,15 @@ func (f *function) bind(callee value, args []value) *binding {
 		return nil
 	}
 
-	b := &binding{Summary: summary, f: f, callee: fn, inputs: map[Path]value{}, before: f.heap.clone(), site: f.site()}
+	b := &binding{
+		Summary:  summary,
+		f:        f,
+		callee:   fn,
+		inputs:   map[Path]value{},
+		before:   f.heap.clone(),
+		site:     f.site(),
+		resolved: map[Path]value{},
+	}
 	for i, arg := range args {
 		b.inputs[inputRoot(param, i)] = arg
 	}
@@ -291,7 +301,14 @@ func (f *function) bind(callee value, args []value) *binding {
 }
 
 // resolve returns the caller's names for the memory that the callee calls p.
-func (b *binding) resolve(p Path) value { return b.resolveIn(b.before, p) }
+func (b *binding) resolve(p Path) value {
+	v, known := b.resolved[p]
+	if !known {
+		v = b.resolveIn(b.before, p)
+		b.resolved[p] = v
+	}
+	return v
+}
 
 func (b *binding) resolveIn(h *heap, p Path) value {
 	root, steps := p.split()

@@ -462,11 +462,15 @@ func (f *function) write(cells value, at Access) {
 
 // conflictingShare returns the first memory, in the order of paths, that has been given away and that w modifies.
 func (f *function) conflictingShare(w Access) (Share, bool) {
-	for _, p := range slices.Sorted(maps.Keys(f.heap.given)) {
-		s := f.heap.given[p]
+	var modified []Path
+	for p, s := range f.heap.given {
 		if s.conflicts(w.Path) && !s.Checked && !s.guards(w) && !s.mayBeOtherElement(p) {
-			return s, true
+			modified = append(modified, p)
 		}
 	}
-	return Share{}, false
+
+	if len(modified) == 0 {
+		return Share{}, false
+	}
+	return f.heap.given[slices.Min(modified)], true
 }

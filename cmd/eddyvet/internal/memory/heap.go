@@ -207,7 +207,7 @@ func (h *heap) reachable(v value, visit func(p Path, way string, certain bool)) 
 			seen[r.To] = true
 
 			way := way + r.At + deref
-			certain := certain && len(v.part(r.At)) == 1
+			certain := certain && v.hasOneAt(r.At)
 			visit(r.To, way, certain)
 
 			first, _ := slices.BinarySearch(cells, r.To)

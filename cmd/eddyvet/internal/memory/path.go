@@ -187,6 +187,16 @@ func (v value) part(steps string) (part value) {
 	return part
 }
 
+// hasOneAt reports whether a part of v has exactly one reference. It does not build that part, because v can be large.
+func (v value) hasOneAt(steps string) bool {
+	isInPart := func(r ref) bool {
+		_, ok := Path(r.At).below(Path(steps))
+		return ok
+	}
+	first := slices.IndexFunc(v, isInPart)
+	return first >= 0 && !slices.ContainsFunc(v[first+1:], isInPart)
+}
+
 // as is the inverse of part.
 func (v value) as(steps string) value {
 	return v.change(func(r ref) ref {
