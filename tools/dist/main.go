@@ -3,8 +3,8 @@
 // programs. The command runs in the root of the repository, and writes the archives and their checksums to the
 // directory dist.
 //
-// Arguments such as linux/amd64 choose the systems. With -paths, the programs keep the paths of this machine, so that
-// the go command can reuse the packages that it has compiled for tests.
+// Arguments such as linux/amd64 choose the systems. With -paths, the programs keep the paths of this machine and its
+// setting of cgo, so that the go command can reuse the packages that it has compiled for tests.
 package main
 
 import (
@@ -162,7 +162,10 @@ func build(goos, goarch, program string) ([]byte, error) {
 
 	trimPath := fmt.Sprintf("-trimpath=%v", !paths)
 	c := exec.Command("go", "build", trimPath, "-buildvcs=true", "-ldflags=-s -w", "-o", path, program)
-	c.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+goos, "GOARCH="+goarch)
+	c.Env = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch)
+	if !paths {
+		c.Env = append(c.Env, "CGO_ENABLED=0") // A release must not depend on the C library of this machine.
+	}
 	if _, err := output(c); err != nil {
 		return nil, err
 	}
