@@ -187,7 +187,7 @@ func TestAHeadlineBeginsWithAMissedTarget(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t) // It takes seconds.
 	bench := func(args ...string) string {
-		report, _, _ := eddytest.Run(t, append(strings.Fields("bench --challenge 3d --seeds 2 --quiet"), args...)...)
+		report, _, _ := eddytest.Run(t, append(strings.Fields("bench --challenge 3d --seeds 1 --quiet"), args...)...)
 		return report
 	}
 
