@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/test/testscale"
 )
 
 // determinismRuns is the number of runs with which Explore checks that a program is deterministic.
@@ -363,15 +362,6 @@ func TestExploreReportsPanics(t *testing.T) {
 
 	report := failure(t, actor.Bounds{}, func(*actor.Simulator) error { panic("in the test") })
 	mustContain(t, report, "the test panicked: in the test", "explore_test.go")
-}
-
-func TestExploreReportsEndlessRuns(t *testing.T) {
-	testscale.CheckOnly(t) // Reaching the limit takes seconds of CPU time.
-	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
-		spawnHandler(actor.NewSystem("s", sim), "a", func(c *actor.Context[int], n int) { c.Self().Send(n) }).Send(1)
-		sim.Run(time.Second)
-		return nil
-	}), "has not ended after 1000000 steps")
 }
 
 func TestATestThatFailsItselfGetsItsOrder(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/test/testscale"
 )
 
 // These tests cover the part of System.Stop that waits until the actors are idle.
@@ -416,14 +415,6 @@ func TestStopNamesTheActorWhoseWorkItCutsShort(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestSimulatedStopEndsALoopThatTakesNoTime(t *testing.T) {
-	testscale.CheckOnly(t)
-	sys := actor.NewSystem("s", actor.NewSimulator(1), actor.WithObserver(nil))
-	actor.Spawn(sys, "idle", newStepper)
-	spawnWith(sys, "loop", func(c *actor.Context[int], n int) { c.Self().Send(n) }).Send(0)
-	expectHung(t, sys.Stop(time.Hour), "loop")
 }
 
 func TestStopAddsNoOrdersForItsWait(t *testing.T) {

@@ -6,9 +6,6 @@
 // each workload. deep-readme runs the README's commands as an ordinary user without a C compiler, in a fresh clone
 // under "my course [2027]", with another time zone and locale. The gate uses the installed Go.
 //
-// In the gate, the long form of the tests in actor runs only under the race detector. Without it, they run with -short,
-// so a test in actor that counts allocations must not be skipped by -short.
-//
 // testscale.CheckOnly also skips a test in the gate's steps that do not set EDDY_CHECK, such as the short tests under
 // the race detector. The pattern ./... omits cmd/eddy-nats, so that the default run compiles no NATS server.
 //

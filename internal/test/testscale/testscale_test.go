@@ -47,11 +47,10 @@ func TestCIRunsEveryTestInFull(t *testing.T) {
 	}
 	text := strings.ReplaceAll(string(script), "\\\n", " ")
 	for _, want := range []string{
-		`packages=\$\(go list -tags check \./\.\.\. \| grep -vxF "\$\(go list "\$\{race_only\[@\]\}" "\$clusters"\)"\)`,
+		`packages=\$\(go list -tags check \./\.\.\. \| grep -vxF "\$\(go list "\$\{with_processes\[@\]\}" "\$clusters"\)"\)`,
 		`EDDY_CHECK=1 go test -tags check .* \$packages \| tee \S+`,
 		`EDDY_CHECK=1 go test -tags check .* "\$clusters"`,
 		`EDDY_CHECK=deep EDDY_SEED_OFFSET=\$offset go test -tags check .* "\$@"`,
-		`race_only=\(\./actor "\$\{with_processes\[@\]\}"\)`,
 		`EDDY_CHECK=1 go test -race -tags check .* "\$\{with_processes\[@\]\}"`,
 		`EDDY_CHECK=1 go test -race -tags check .* \./actor`,
 	} {
