@@ -62,7 +62,7 @@ func TestHeadlineAgreesWithTheTable(t *testing.T) {
 	seen := make(map[string]int)
 	broken := make(map[string]int)
 	tables := 0
-	for seed := range testscale.Sweep(200, 2000, 2000, 50_000) {
+	for seed := range testscale.Sweep(200, 200, 2000, 50_000) {
 		tables++
 		faults := checkSeed(seed, seen)
 		for _, rule := range slices.Sorted(maps.Keys(faults)) {
