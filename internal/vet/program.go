@@ -69,6 +69,7 @@ func (p Program) list(src *Source) error {
 	}
 	if p.WASM {
 		src.Env = []string{"GOOS=wasip1", "GOARCH=wasm"}
+		src.Flags = []string{"-trimpath"} // As in the simulator's build, so that no library is compiled a second time.
 	}
 
 	if name, _ := src.Go("list", "-e", "-f", "{{.Name}}", "."); string(bytes.TrimSpace(name)) == "main" {
