@@ -29,6 +29,10 @@ func (r release) eddy(t *testing.T) string {
 	program := filepath.Join(source, "bin", "eddy")
 	if _, err := os.Stat(program); err != nil {
 		run(t, source, "go", "build", "-o", program+".new", "./cmd/eddy")
+		// Otherwise, each of the tests that start the release's server in parallel would compile it.
+		if _, err := os.Stat(filepath.Join(source, "cmd", "eddy-nats")); err == nil {
+			run(t, source, "go", "list", "-export", "./cmd/eddy-nats")
+		}
 		if err := os.Rename(program+".new", program); err != nil {
 			t.Fatal(err)
 		}
