@@ -99,11 +99,12 @@ func CutStamp(dst, line []byte) (object, stamp []byte) {
 	if !bytes.HasSuffix(line, []byte("}}")) || line[0] != '{' {
 		return dst, nil
 	}
-	at := bytes.LastIndex(line, []byte(stampField))
-	if at < 0 {
+	// Most lines have no stamp, and Contains is much faster than LastIndex.
+	if !bytes.Contains(line, []byte(stampField)) {
 		return dst, nil
 	}
 
+	at := bytes.LastIndex(line, []byte(stampField))
 	start := at + len(`"`+StampKey+`":`)
 	if jsontext.SkipValue(line, start) != len(line)-1 { // The field belongs to a nested object.
 		return dst, nil
