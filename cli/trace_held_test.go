@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -174,6 +175,13 @@ func checkLossIsShown(t *testing.T, run *model.Run, lost lostMessage) {
 	report, err := slowest.Find(run, slowest.Max, trace.Filter{Type: "add"})
 	if err != nil {
 		t.Fatal(err)
+	}
+	ofCalls, err := slowest.Find(run.CallsOnly(), slowest.Max, trace.Filter{Type: "add"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !reflect.DeepEqual(ofCalls, report) {
+		t.Error("the model of --slowest, which has only the calls, gives another report than the whole model")
 	}
 
 	delayed := 0

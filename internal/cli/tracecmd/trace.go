@@ -335,7 +335,7 @@ func (c *traceCommand) showRun(to io.Writer, shown *progress.Line, run *model.Ru
 	case c.perfetto != "":
 		return c.writePerfetto(to, run)
 	case c.slowest > 0:
-		requests, err := slowest.Find(run, c.slowest, c.filter)
+		requests, err := slowest.Find(run.CallsOnly(), c.slowest, c.filter)
 		if err != nil {
 			return err
 		}

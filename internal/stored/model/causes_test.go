@@ -84,3 +84,29 @@ func TestValueComesFromTheSenderOfItsOrigin(t *testing.T) {
 		}
 	}
 }
+
+func TestCallsOnlyKeepsTheCallersAndNothingOfOtherActors(t *testing.T) {
+	m := modelOf(t, pulled).CallsOnly()
+	causes, err := m.Causes()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var calls []string
+	causes.EachRequest(func(string, int64) bool { return true }, func(_ string, msgID int64, call, caller string) {
+		calls = append(calls, fmt.Sprintf("%d %s %s", msgID, call, caller))
+	})
+	slices.Sort(calls)
+	if want := []string{"70 n0:1.1 peer", "71 n0:1.3 peer"}; !slices.Equal(calls, want) {
+		t.Errorf("the calls are %q, want %q", calls, want)
+	}
+
+	for _, s := range causes.series {
+		if len(s.steps) > 0 && s.actor != RPC {
+			t.Errorf("%d messages of the actor %s are kept", len(s.steps), s.actor)
+		}
+	}
+	if n := len(m.facts.learned.items); n > 0 {
+		t.Errorf("%d values are kept", n)
+	}
+}

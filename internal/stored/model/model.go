@@ -72,7 +72,8 @@ const Forever = faults.Forever
 // Run is the model of one run. It is not safe for concurrent use.
 type Run struct {
 	*shared
-	only string // see [Run.FollowOnly]
+	only      string // see [Run.FollowOnly]
+	callsOnly bool   // see [Run.CallsOnly]
 
 	// These fields are set on first use.
 	facts  *facts
@@ -81,7 +82,7 @@ type Run struct {
 	inferredTimes bool // see [Run.HasInferredTimes]
 }
 
-// shared holds the parts that a Run shares with the results of [Run.FollowOnly].
+// shared holds the parts that a Run shares with the results of [Run.FollowOnly] and [Run.CallsOnly].
 type shared struct {
 	open func() (*trace.Run, error) // opens the files; nil once it has been called
 	dir  string                     // the directory of the manifest; empty if there is none

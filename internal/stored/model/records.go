@@ -37,7 +37,15 @@ func (m *Run) Visit(v trace.Visitor) (trace.Tally, error) {
 	}
 	each := v.Record
 	v.Record = func(e *trace.Record) error {
-		f.add(e, m.Files().Untraced())
+		f.add(e)
+		// A fact of stdin is inferred from a message, and is kept only if there are no others.
+		if !m.callsOnly && (m.Files().Untraced() || e.Actor != trace.Stdin) {
+			f.learned.add(e)
+		}
+		if !m.callsOnly || e.Actor == RPC || e.Actor == trace.Stdout {
+			f.causes.add(e)
+		}
+
 		if each == nil {
 			return nil
 		}
@@ -61,13 +69,13 @@ func (m *Run) Causes() (*Causes, error) {
 	return f.causes, nil
 }
 
-// add takes the next record. A fact of stdin is inferred from a message, and is kept only if there are no others.
-func (f *facts) add(e *trace.Record, untraced bool) {
+// CallsOnly returns a model of the same run whose [Run.Causes] are limited to the calls of the actor rpc, and which
+// keeps no arrivals from the records for [Run.Values]. It saves the memory for all other messages between actors.
+func (m *Run) CallsOnly() *Run { return &Run{shared: m.shared, callsOnly: true} }
+
+// add updates the facts about a record's node.
+func (f *facts) add(e *trace.Record) {
 	f.nodes[e.Node] = true
-	if untraced || e.Actor != trace.Stdin {
-		f.learned.add(e)
-	}
-	f.causes.add(e)
 	f.durable = f.durable || e.Actor == "journal"
 
 	switch {
