@@ -256,7 +256,7 @@ func TestPageSaysWhyARequestWasHeld(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eddytest.ExpectMatches(t, data.String(), `batcher held it for [^"]*: the reply `+lost.name+` was dropped`)
+	eddytest.ExpectMatches(t, data.String(), `"because n\d batcher held it for [^"]*: the reply `+lost.name+` was dropped`)
 }
 
 func TestRaftReplicaHoldsARequestWhileItsMessagesAreLost(t *testing.T) {

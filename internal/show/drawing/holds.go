@@ -15,7 +15,7 @@ import (
 const heldRequestsMax = 100
 
 // markHolds adds a tick for each slow request that an actor has held, with the words of --slowest. The page shows them
-// among the details of the request.
+// among the details of the request, where the kind and the text form one sentence.
 func markHolds(page *picture.Page, run *model.Run, part Span) error {
 	if run.Files().Untraced() || run.Files().Messages == "" {
 		return nil
@@ -36,9 +36,9 @@ func markHolds(page *picture.Page, run *model.Run, part Span) error {
 		page.Event(picture.Event{
 			At:      hold.From,
 			Lane:    picture.Lane{Node: hold.Node, Actor: hold.Actor},
-			Kind:    "held",
+			Kind:    "delayed",
 			Message: request.ID,
-			Text:    strings.ReplaceAll(strings.Join(request.Waits, "; "), ":;  ", ":"),
+			Text:    "because " + strings.ReplaceAll(strings.Join(request.Waits, "; "), ":;  ", ":"),
 		})
 	}
 	return nil
