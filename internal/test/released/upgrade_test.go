@@ -4,26 +4,28 @@ package released
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"eddy/internal/base/modpath"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )
 
-// upgrade runs the commands of docs/upgrade.md in a user's module.
+// upgrade runs the commands of docs/upgrade.md in a user's module. Most releases need none.
 func upgrade(t *testing.T, dir string) {
 	t.Helper()
 	page := eddytest.FileText(t, "../../../docs/upgrade.md")
-	step := regexp.MustCompile("(?s)\n## A Go project\n.*?```sh\n(.*?)```").FindStringSubmatch(page)
-	if step == nil {
-		t.Fatal("docs/upgrade.md has no commands for a Go project")
+	_, section, found := strings.Cut(page, "\n## A Go project\n")
+	if !found {
+		t.Fatal("docs/upgrade.md has no section for a Go project")
 	}
-	run(t, dir, "sh", "-e", "-c", step[1])
+
+	section, _, _ = strings.Cut(section, "\n## ")
+	if step := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(section); step != nil {
+		run(t, dir, "sh", "-e", "-c", step[1])
+	}
 }
 
 func TestProjectOfTheLastReleasePassesItsTestsAfterTheUpgradeStep(t *testing.T) {
@@ -44,27 +46,12 @@ func TestProjectOfTheLastReleasePassesItsTestsAfterTheUpgradeStep(t *testing.T) 
 		}
 		writeFile(t, path, strings.ReplaceAll(text, clone, absolute(t, "../../..")))
 	}
-	writeFile(t, filepath.Join(project, "settings.go"), usesRemovedNames)
-
-	early := exec.Command(today(t), "sim", "broadcast", "--bin", ".", "--no-store")
-	early.Dir = project
-	if out, _ := early.CombinedOutput(); !strings.Contains(string(out), "run go work use in the module") {
-		t.Errorf("before the step, eddy does not give the remedy:\n%s", out)
-	}
 
 	upgrade(t, project)
 	if out := run(t, project, "env", "EDDY_CHECK=", "go", "test", "./..."); !strings.HasPrefix(out, "ok") {
 		t.Errorf("no test has run:\n%s", out)
 	}
 }
-
-// usesRemovedNames is a file with the names that the upgrade step replaces.
-var usesRemovedNames = `package main
-
-import "` + modpath.Module + `/actor/node"
-
-func configure(server *node.Node) { server.UseRecommended() }
-`
 
 func writeFile(t *testing.T, path, text string) {
 	t.Helper()
