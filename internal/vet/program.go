@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/base/gobuild"
 	"eddy/internal/base/modpath"
 )
@@ -68,8 +69,13 @@ func (p Program) list(src *Source) error {
 		return ErrNoActors
 	}
 	if p.WASM {
+		// With the settings of the simulator's build, no library is compiled a second time.
 		src.Env = []string{"GOOS=wasip1", "GOARCH=wasm"}
-		src.Flags = []string{"-trimpath"} // As in the simulator's build, so that no library is compiled a second time.
+		flags, err := gobuild.Target{Env: src.Env, Tags: []string{hosted.WASIBuildTag}}.BuildFlags(p.Dir)
+		if err != nil {
+			return err
+		}
+		src.Flags = flags
 	}
 
 	if name, _ := src.Go("list", "-e", "-f", "{{.Name}}", "."); string(bytes.TrimSpace(name)) == "main" {

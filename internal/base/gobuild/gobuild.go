@@ -20,6 +20,7 @@ import (
 
 	"eddy/internal/base/glob"
 	"eddy/internal/base/shell"
+	"eddy/internal/base/sysmem"
 )
 
 // AsProcesses is the remedy that errors name for a program that the simulator cannot run. A command that can run
@@ -42,8 +43,9 @@ type Target struct {
 	// compile error it is called again without packages. It may be nil.
 	Change func(packages []byte) (flags []string, err error)
 
-	notice *notice
-	ctx    context.Context // interrupts the go command; may be nil
+	notice    *notice
+	ctx       context.Context // interrupts the go command; may be nil
+	collector []string        // see [collectorVariables]
 }
 
 // Hint is the remedy for errors of the go command whose cause is known.
@@ -68,6 +70,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 
 	t.Flags = t.buildFlags(users)
+	t.collector = collectorVariables(slices.Concat(os.Environ(), t.Env), compilersFor(users), sysmem.Usable())
 	dir, err = t.find(dir)
 	if err != nil {
 		return "", err
@@ -102,6 +105,13 @@ func (t Target) Build(dir string) (program string, err error) {
 	return program, nil
 }
 
+// BuildFlags returns the flags with which [Target.Build] compiles the package in dir, apart from those of
+// [Target.Change]. Another go command with these flags finds the package's libraries in the build cache.
+func (t Target) BuildFlags(dir string) ([]string, error) {
+	users, _, err := t.userFlags(dir)
+	return t.buildFlags(users), err
+}
+
 // buildFlags returns a copy of t.Flags with the flags for the target's other options, given the user's own flags.
 func (t Target) buildFlags(users []string) []string {
 	flags := slices.Clone(t.Flags)
@@ -113,7 +123,7 @@ func (t Target) buildFlags(users []string) []string {
 	}
 
 	tags := append(tagsIn(users), t.Tags...)
-	return append(flags, "-tags", strings.Join(tags, ","))
+	return append(flags, "-tags="+strings.Join(tags, ","))
 }
 
 // changeFlags lists the packages of the program, and returns the flags that [Target.Change] derives from them.
@@ -253,6 +263,15 @@ func (t Target) run(dir, verb string, args []string) ([]byte, error) {
 	}
 	command.Dir = dir
 	command.Env = append(os.Environ(), t.Env...)
+
+	if compiles := verb == "build" || slices.Contains(args, "-export"); compiles && t.collector != nil {
+		select {
+		case collectsLess <- struct{}{}:
+			defer func() { <-collectsLess }()
+			command.Env = append(command.Env, t.collector...)
+		default:
+		}
+	}
 
 	var complaint bytes.Buffer
 	command.Stderr = &complaint

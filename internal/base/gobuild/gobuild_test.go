@@ -55,3 +55,15 @@ func TestOnlyABuildThatCompilesSomethingIsAnnounced(t *testing.T) {
 		t.Errorf("announced: %v, error: %v", got, err)
 	}
 }
+
+func TestWorkspaceWithAnOlderGoGetsItsRemedy(t *testing.T) {
+	dir := writeFiles(t, map[string]string{
+		"go.work": "go 1.26.0\n\nuse .\n",
+		"go.mod":  "module node\n\ngo 1.27.0\n",
+		"main.go": "package main\nfunc main() {}\n",
+	})
+	_, err := Target{Cache: t.TempDir(), Env: []string{"GOWORK="}}.Build(dir)
+	if !strings.Contains(fmt.Sprint(err), "run go work use in the module") {
+		t.Errorf("got the error %v, want one with the remedy", err)
+	}
+}

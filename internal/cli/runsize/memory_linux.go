@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"eddy/internal/base/lazy"
+	"eddy/internal/base/sysmem"
 )
 
 // systemLimits returns the limits that apply to this process, as they are at the first call.
@@ -29,7 +30,7 @@ var systemLimits = lazy.Of(func() (limits []memory) {
 		})
 	}
 
-	if bytes, ok := cgroupLimit(os.DirFS("/")); ok {
+	if bytes, ok := sysmem.CgroupLimit(); ok {
 		limits = append(limits, memory{bytes: bytes, name: "the limit of this container or cgroup", used: occupied})
 	}
 	return limits

@@ -1,4 +1,4 @@
-package runsize
+package sysmem
 
 import (
 	"io/fs"

@@ -1,0 +1,5 @@
+//go:build !linux && !darwin
+
+package sysmem
+
+func usable() float64 { return 0 }
