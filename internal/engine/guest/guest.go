@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/base/affinity"
 	"eddy/internal/cluster"
 	"eddy/internal/cluster/network"
 	"eddy/internal/cluster/sockets"
@@ -177,6 +178,9 @@ func (g *Guest) SetClock(ahead time.Duration) { g.ahead = ahead }
 
 // Now returns the program's wall-clock time.
 func (g *Guest) Now() time.Time { return g.Simulator.Now().Add(g.ahead + g.offset) }
+
+// Turn must be called before the node's process is woken; see [affinity.Group.Turn].
+func (g *Guest) Turn(p *affinity.Process) { g.cluster.cpu.Turn(p) }
 
 // ClientTimeout returns [Config.ClientTimeout].
 func (g *Guest) ClientTimeout() time.Duration { return g.cluster.config.ClientTimeout }
@@ -423,6 +427,7 @@ type Cluster struct {
 	pauses      []goroutines.Pause
 	guests      map[string]*Guest   // latest incarnation of each node
 	waits       map[string][]string // where each node's goroutines wait; a program can report that only once
+	cpu         affinity.Group      // the simulator's goroutine and the processes of the nodes
 
 	holdsAtStart bool // the time of the hold has passed before its node has started
 }
@@ -453,6 +458,7 @@ func (c *Cluster) Config() sim.Config {
 		Disk:      func(id string) sim.Disk { return c.homes[id] },
 		Nodes:     c.findings,
 		Simulator: c.hold,
+		Hold:      func() (func(), error) { return c.cpu.Begin(), nil },
 	}
 }
 

@@ -69,6 +69,7 @@
 // The simulator and the process take turns on two pipes. The simulator grants a step: the current time, new input and
 // network events. The process runs until all goroutines wait, sends records of its output and its system calls, and
 // finishes with the time of its next timer. process.go and runtime/host.go implement the two ends.
+// Only one side runs at a time, so package affinity keeps the simulator and all processes of a run on one CPU.
 //
 // # Supporting a new Go version
 //

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"eddy/internal/actorkit/hosted"
+	"eddy/internal/base/affinity"
 	"eddy/internal/engine/guest"
 	"eddy/internal/logformat/overload"
 )
@@ -45,6 +46,7 @@ type process struct {
 	pid  int
 	in   int // descriptor of the pipe to the program; out is the pipe from it
 	out  int
+	cpu  affinity.Process
 
 	begin     []byte // the seed and pause settings, which are sent with the first step
 	buffer    []byte // data from the program that has not been parsed yet
@@ -131,6 +133,7 @@ func (p *process) spawn() error {
 		return err
 	}
 	p.pid = pid
+	p.cpu.ID = pid
 	return nil
 }
 
@@ -166,6 +169,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 		return guest.Wait{}, false
 	}
 
+	p.node.Turn(&p.cpu)
 	if err := p.resumeAt(hosted.ClockOrigin + p.node.Simulator.Elapsed()); err != nil {
 		return guest.Wait{}, p.ended()
 	}
@@ -238,7 +242,7 @@ func (p *process) resumeAt(now time.Duration) error {
 	p.query = ""
 
 	for len(b) > 0 {
-		n, err := syscall.Write(p.in, b)
+		n, err := writePipe(p.in, b)
 		if err != nil && !errors.Is(err, syscall.EINTR) {
 			return err
 		}
@@ -292,12 +296,12 @@ const stepWritesMax = 1_000_000
 // and returns false.
 func (p *process) receive() bool {
 	var long longStep
-	for {
-		ready, err := unix.Poll([]unix.PollFd{{Fd: int32(p.out), Events: unix.POLLIN}}, int(lookEvery.Milliseconds()))
+	for isFirst := true; ; isFirst = false {
+		ready, err := pollPipe(p.out, lookEvery, isFirst)
 		if errors.Is(err, syscall.EINTR) {
 			continue
 		}
-		if err == nil && ready == 0 {
+		if err == nil && !ready {
 			p.look(&long)
 			if p.failure != nil {
 				return false
@@ -309,7 +313,7 @@ func (p *process) receive() bool {
 			p.buffer = append(make([]byte, 0, 2*cap(p.buffer)+128<<10), p.buffer...)
 		}
 
-		n, err := syscall.Read(p.out, p.buffer[len(p.buffer):cap(p.buffer)])
+		n, err := readPipe(p.out, p.buffer[len(p.buffer):cap(p.buffer)])
 		switch {
 		case errors.Is(err, syscall.EINTR):
 			continue

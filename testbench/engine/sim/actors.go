@@ -81,7 +81,7 @@ func (a Actors) Config(meta report.Meta) Config {
 		logs:           a.Logs,
 		suspects:       a.Suspects,
 		sharedVariable: a.SharedVariable,
-		hold:           a.Hold,
+		Hold:           a.Hold,
 	}
 }
 

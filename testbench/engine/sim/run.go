@@ -127,6 +127,8 @@ type Config struct {
 	// Attend, if not nil, is called every few thousand steps of the simulator, and sooner if a native Go program
 	// computes a lot. It can show progress or interrupt the run.
 	Attend func(*testbench.Runner)
+	// Hold is like [Actors.Hold], for nodes of any kind. One goroutine calls both Hold and release.
+	Hold func() (release func(), err error)
 
 	overrides      []string          // the values of --actor; each must match an actor by the end of the run
 	violations     []checker.Problem // see [Simulation.Violations]
@@ -135,8 +137,6 @@ type Config struct {
 	inProcess      bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
 	logs           *Logs             // if not nil, the run tells the logs where their lines stand among the messages
 	clientTimeout  *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
-
-	hold func() (release func(), err error) // see [Actors.Hold]
 }
 
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
@@ -159,13 +159,13 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 // simulate steps the simulator until the run is over, and adds the actors' panics, restarts and other runtime events to
 // config.Meta.
 func simulate(options testbench.Options, config *Config) (testbench.Run, error) {
-	if config.hold != nil { // Holding once for the whole run keeps other runs from interrupting it.
-		release, err := config.hold()
+	if config.Hold != nil { // Holding once for the whole run keeps other runs from interrupting it.
+		release, err := config.Hold()
 		defer release()
 		if err != nil {
 			return testbench.Run{}, err
 		}
-		config.hold = nil
+		config.Hold = nil
 	}
 
 	s, err := Begin(options, *config)

@@ -184,11 +184,11 @@ func (s *Session) branch(seed uint64) {
 // hold calls [Actors.Hold] for a method that executes the nodes' code. A session holds nothing between such methods, so
 // that its caller can keep it open during other runs.
 func (s *Session) hold() (release func()) {
-	if s.config.hold == nil || s.isHolding {
+	if s.config.Hold == nil || s.isHolding {
 		return func() {}
 	}
 
-	end, err := s.config.hold()
+	end, err := s.config.Hold()
 	s.isHolding = true
 	s.holdErr = cmp.Or(s.holdErr, err)
 	return func() {
