@@ -11,6 +11,7 @@ import (
 	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/testbench"
 	"eddy/workload/report"
 )
@@ -148,7 +149,7 @@ func TestOrderedRunsWarnOfWhatOnlyTimedFaultsHeed(t *testing.T) {
 	} {
 		o := testbench.Defaults(eddy.Workloads)
 		o.Workload = "broadcast"
-		flags := cmdline.NewFlagSet("")
+		flags := flagset.New("")
 		cmdline.Declare(flags, &o)
 		if err := flags.Parse(strings.Fields(c.flags)); err != nil {
 			t.Fatal(err)

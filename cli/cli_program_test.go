@@ -15,6 +15,7 @@ import (
 	"eddy/cli/service"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/help"
 	"eddy/testbench"
 	"eddy/workload"
@@ -110,7 +111,7 @@ func TestAProgramOfOneWorkloadDoesNotAskWhich(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := testbench.Defaults(p.Workloads)
-	flags := cmdline.NewFlagSet("")
+	flags := flagset.New("")
 	cmdline.Declare(flags, &o)
 	if _, err := (&command.Task{Program: p}).Resolve(flags, nil, nil, &o, &report.Meta{}); err != nil || o.Workload != "echo" {
 		t.Errorf("the workload is %q, %v", o.Workload, err)

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/pflag"
+	"eddy/internal/cli/flagset"
 
-	"eddy/internal/cli/cmdline"
+	"github.com/spf13/pflag"
 )
 
 func TestNamesThatAreNearlyRightAreCorrected(t *testing.T) {
@@ -73,7 +73,7 @@ func TestEveryTypeOfFlagHasItsWords(t *testing.T) {
 			old := f.Value.String()
 			if err := cmd.Flags().Set(f.Name, "\x00no such thing"); err != nil {
 				checked++
-				if text := cmdline.ExplainInvalid(err).Error(); strings.Contains(text, "strconv") || strings.Contains(text, "invalid") || strings.Contains(text, "missing unit") {
+				if text := flagset.ExplainInvalid(err).Error(); strings.Contains(text, "strconv") || strings.Contains(text, "invalid") || strings.Contains(text, "missing unit") {
 					t.Errorf(`%s --%s: got %q, want an explanation without "strconv", "invalid" or "missing unit"`,
 						cmd.Name(), f.Name, text)
 				}

@@ -1,3 +1,5 @@
+//go:build !eddysim && !eddywasi
+
 package cli
 
 import (
@@ -23,6 +25,7 @@ import (
 	"eddy/internal/cli/reproduce"
 	"eddy/internal/cli/runscmd"
 	"eddy/internal/cli/serve"
+	"eddy/internal/cli/servecmd"
 	"eddy/internal/cli/simcmd"
 	"eddy/internal/cli/testcmd"
 	"eddy/internal/cli/topcmd"
@@ -70,7 +73,7 @@ func (l commandLine) subcommands() []subcommand {
 
 	return slices.DeleteFunc(all, func(c subcommand) bool {
 		// A node must start quickly, so serve does not call Offered, which reads the templates.
-		return c.name == "new" && servedBy(l.args) == "" && !newcmd.Offered(l.program)
+		return c.name == "new" && serve.ServedBy(l.args) == "" && !newcmd.Offered(l.program)
 	})
 }
 
@@ -98,7 +101,7 @@ func benchCommand(p *program.Program) *cobra.Command { return bench.New(p).Cobra
 func runsCommand(p *program.Program) *cobra.Command { return runscmd.Command(p, pages) }
 
 func (l commandLine) serveCommand(p *program.Program) *cobra.Command {
-	return serve.Command(p, servedBy(l.args))
+	return servecmd.Command(p, serve.ServedBy(l.args))
 }
 
 func maelstromCommand(p *program.Program) *cobra.Command {

@@ -1,3 +1,5 @@
+//go:build !eddysim && !eddywasi
+
 package cli
 
 import (

@@ -8,6 +8,7 @@ import (
 	"eddy/internal/base/prose"
 	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/vet"
 )
 
@@ -18,7 +19,7 @@ func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir str
 	merged := -1 // the index of the configurations in axes
 	for _, a := range c.vary {
 		a = redactedAxis(a)
-		resemblesTestFlag := flags.Lookup(a.Flag) != nil || prose.Misspelt(a.Flag, cmdline.FlagNames(flags)) != ""
+		resemblesTestFlag := flags.Lookup(a.Flag) != nil || prose.Misspelt(a.Flag, flagset.Names(flags)) != ""
 		needsConfig := a.Flag == ranking.Configurations || resemblesTestFlag
 		if a.OfTest || !needsConfig {
 			axes = append(axes, a)

@@ -10,6 +10,8 @@ import (
 
 	"eddy/internal/base/prose"
 	"eddy/internal/bench/ranking"
+	"eddy/internal/cli/flagset"
+	"eddy/internal/cli/serve"
 	"eddy/internal/engine/programs"
 	"eddy/testbench"
 	"eddy/workload"
@@ -130,7 +132,7 @@ var notVaried = []string{"actor", "bin", "seed", "log-stderr", "log-net-send", "
 func PlaceAxes(
 	services Services, workloads workload.Workloads, of *testbench.Options, all []ranking.Axis,
 ) ([]ranking.Axis, error) {
-	strategy := Strategy{Set: NewFlagSet("program")} // The flags of a program given with --bin are unknown.
+	strategy := serve.Strategy{Set: flagset.New("program")} // The flags of a program given with --bin are unknown.
 	if of.Bin == "" {
 		var err error
 		strategy, err = services.Strategy(of.Workload)
@@ -140,7 +142,7 @@ func PlaceAxes(
 	}
 
 	o := testbench.Defaults(workloads)
-	test := NewFlagSet("test")
+	test := flagset.New("test")
 	Declare(test, &o)
 
 	var resolved []ranking.Axis
@@ -173,7 +175,7 @@ func resolveAxis(a *ranking.Axis, of *testbench.Options, strategy, test *pflag.F
 			a.Flag, strings.Join(a.Values, ","))
 	case a.OfTest:
 		hint := ""
-		if near := prose.Nearest(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+		if near := prose.Nearest(a.Flag, flagset.Names(Without(test, notVaried))); near != "" {
 			hint = "; did you mean " + near + "?"
 		}
 		return fmt.Errorf("--vary-test %s: not a test flag that can be varied%s", a.Flag, hint)
@@ -182,14 +184,14 @@ func resolveAxis(a *ranking.Axis, of *testbench.Options, strategy, test *pflag.F
 			"To set the flag --%[1]s of %s, use --config '--%[1]s=%[3]s'", a.Flag, of.Bin, a.Values[0])
 	case of.Bin != "" && isNodeFlag(a.Flag): // It is spelt correctly, even if it resembles a test flag, as trace does.
 	case of.Bin != "": // Assume that it is one of the program's flags.
-		if near := prose.Misspelt(a.Flag, FlagNames(Without(test, notVaried))); near != "" {
+		if near := prose.Misspelt(a.Flag, flagset.Names(Without(test, notVaried))); near != "" {
 			return fmt.Errorf("--vary %s: did you mean the test flag %s? "+
 				"To set the strategy flag --%s of %s, use --config '--%s=%s'",
 				a.Flag, near, a.Flag, of.Bin, a.Flag, a.Values[0])
 		}
 	default:
 		return fmt.Errorf("--vary %s: neither a strategy flag of %s nor a test flag that can be varied; "+
-			"the strategy flags are %s", a.Flag, of.Workload, strings.Join(FlagNames(strategy), ", "))
+			"the strategy flags are %s", a.Flag, of.Workload, strings.Join(flagset.Names(strategy), ", "))
 	}
 	return nil
 }
@@ -217,7 +219,7 @@ func UnusedOfAxes(flags *pflag.FlagSet, axes []ranking.Axis, o *testbench.Option
 
 // Without returns a copy of the flag set that omits the named flags.
 func Without(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
-	rest := NewFlagSet("")
+	rest := flagset.New("")
 	flags.VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(names, f.Name) {
 			rest.AddFlag(f)

@@ -3,84 +3,12 @@ package cmdline
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
-	"eddy/cli/service"
 	"eddy/internal/actorkit/stalls"
-	"eddy/internal/cli/flagstate"
 	"eddy/internal/nodekit/overrides"
 	"eddy/testbench"
-	"eddy/workload"
 )
-
-// Check validates a service that is being added to a program that already has the workloads in others. The error is
-// meant for the author of the service.
-func Check(s service.Service, others workload.Workloads) error {
-	w := s.Workload
-	if err := w.Validate(); err != nil {
-		return err
-	}
-	if slices.Contains(others.Names(), w.Name) {
-		return fmt.Errorf("two services have a workload named %q: workload names must be unique", w.Name)
-	}
-
-	for number := range s.Best {
-		if !slices.ContainsFunc(w.Challenges, func(c workload.Challenge) bool { return c.Number == number }) {
-			return fmt.Errorf("service %s: Best names the challenge %s, which its workload does not have",
-				w.Name, number)
-		}
-	}
-	return nil
-}
-
-// CheckFlags validates the flags of a service. The function more declares any additional flags that all services share.
-func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
-	if s.Flags == nil {
-		return nil
-	}
-
-	_, _, err := flagstate.Load(s, nil, func(declare flagstate.Flags) (struct{}, error) {
-		return struct{}{}, checkDefaults(s.Workload, declare, more)
-	})
-	return err
-}
-
-// checkDefaults builds the service of a workload without arguments.
-func checkDefaults(w workload.Workload, declare flagstate.Flags, more func(*pflag.FlagSet)) error {
-	flags := NewFlagSet(w.Name)
-	build, err := declared(w.Name, declare, flags)
-	if err != nil {
-		return err
-	}
-	if build == nil {
-		return fmt.Errorf("service %s: Flags returned nil: it must return the function that builds the service", w.Name)
-	}
-
-	DeclareNode(flags)
-	more(flags)
-	made, err := watched(w.Name, build)()
-	switch {
-	case err != nil:
-		return fmt.Errorf("service %s does not accept its own defaults: %w", w.Name, err)
-	case made == nil:
-		return fmt.Errorf("service %s: the function returned by Flags returned a nil service", w.Name)
-	}
-	return nil
-}
-
-// declared calls the Flags function of a service. If that panics, as pflag does when a flag is declared twice, declared
-// returns an error.
-func declared(name string, declare flagstate.Flags, flags *pflag.FlagSet) (build service.Build, err error) {
-	defer func() {
-		if value := recover(); value != nil {
-			err = fmt.Errorf("service %s cannot declare its flags: %v", name, value)
-		}
-	}()
-	return declare(flags), nil
-}
 
 // CheckDashes rejects flags that begin with a typographic dash, which web pages often substitute for hyphens. Arguments
 // after "--" belong to the nodes and are not checked.

@@ -13,6 +13,7 @@ import (
 	"eddy/internal/base/lazy"
 	"eddy/internal/base/prose"
 	"eddy/internal/base/textfile"
+	"eddy/internal/cli/flagset"
 	"eddy/testbench"
 	"eddy/workload"
 )
@@ -42,7 +43,7 @@ const defaultMaelstromWorkload = "lin-kv"
 // ParseMaelstromTest parses the arguments that follow `maelstrom test`. It accepts both Maelstrom's flags and the flags
 // of eddy test.
 func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, error) {
-	t := &MaelstromTest{Options: testbench.Defaults(all), Flags: NewFlagSet("test")}
+	t := &MaelstromTest{Options: testbench.Defaults(all), Flags: flagset.New("test")}
 	o := &t.Options
 	flags := t.Flags
 	Declare(flags, o)
@@ -66,7 +67,7 @@ func ParseMaelstromTest(all workload.Workloads, args []string) (*MaelstromTest, 
 		t.Help = true
 		return t, nil
 	case err != nil:
-		err = ExplainUnknown(err, flags)
+		err = flagset.ExplainUnknown(err, flags)
 		var unknown *pflag.NotExistError
 		if errors.As(err, &unknown) && !strings.HasSuffix(err.Error(), "?") {
 			err = fmt.Errorf("%w; put the node's flags after --", err)

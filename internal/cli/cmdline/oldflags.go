@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"eddy/internal/bench/ranking"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/flagstate"
 	"eddy/internal/cli/nodeflags"
 )
@@ -123,7 +124,7 @@ func (t translator) nodeSetting(setting string) string {
 		if err != nil {
 			return false
 		}
-		flags := NewFlagSet(t.workload)
+		flags := flagset.New(t.workload)
 		flagstate.Declare(s, flags)
 		bug := flags.Lookup("bug")
 		name, _, _ := strings.Cut(setting, "=")

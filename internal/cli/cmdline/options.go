@@ -13,6 +13,8 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/internal/base/prose"
+	"eddy/internal/cli/flagset"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cluster/machine"
 	"eddy/testbench"
 	"eddy/workload"
@@ -31,7 +33,7 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 		"latency-dist":     distribution(&o.LatencyDist),
 		"store-max":        mebibytes(&o.StoreBytesMax),
 		"bandwidth":        bandwidth(&o.Bandwidth),
-		"actor":            actorOverrides(&o.Overrides),
+		"actor":            (*serve.Overrides)(&o.Overrides),
 		"actions":          actions(&o.Actions),
 		"branch":           branches(&o.Branches),
 		"order":            order(&o.Order),
@@ -140,9 +142,9 @@ func parse(
 	}
 
 	o = testbench.Defaults(all)
-	flags = NewFlagSet("sim")
+	flags = flagset.New("sim")
 	Declare(flags, &o)
-	trace := DeclareTrace(flags)
+	trace := serve.DeclareTrace(flags)
 
 	o.Workload = args[0]
 	own := args[1:]
@@ -151,7 +153,7 @@ func parse(
 		own = own[:dash]
 	}
 	if err := flags.Parse(own); err != nil {
-		return o, nil, flags, ExplainUnknown(err, flags)
+		return o, nil, flags, flagset.ExplainUnknown(err, flags)
 	}
 	if flags.NArg() > 0 {
 		return o, nil, flags, fmt.Errorf("%q is not a flag", flags.Arg(0))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"eddy/cli/service"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/flagstate"
 	"eddy/internal/show/play"
 	"eddy/testbench"
@@ -73,7 +74,7 @@ func WatchedFlags(w workload.Workload) map[string]string {
 
 // flagUsages returns the help text for the service's own flags.
 func flagUsages(s service.Service) string {
-	flags := NewFlagSet(s.Workload.Name)
+	flags := flagset.New(s.Workload.Name)
 	flagstate.Declare(s, flags)
 	return FlagUsages(flags, 0)
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"eddy/cli/service"
-	"eddy/internal/base/prose"
 	"eddy/internal/base/setting"
-	"eddy/internal/cli/flagstate"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/runsize"
+	"eddy/internal/cli/serve"
 	"eddy/internal/nodekit/overrides"
 	"eddy/internal/vet"
 	"eddy/testbench"
@@ -29,29 +29,11 @@ func (all Services) Workloads() (workloads workload.Workloads) {
 	return workloads
 }
 
-// Names returns the names of the runnable services, omitting workloads that have no service.
-func (all Services) Names() (names []string) {
-	for _, s := range all {
-		if s.Flags != nil {
-			names = append(names, s.Workload.Name)
-		}
-	}
-	return names
-}
+// Names calls [serve.Names].
+func (all Services) Names() []string { return serve.Names(all) }
 
-// Named returns the service for a workload.
-func (all Services) Named(name string) (service.Service, error) {
-	for _, s := range all {
-		switch {
-		case s.Workload.Name != name:
-		case s.Flags == nil:
-			return s, fmt.Errorf("eddy has no service for the workload %s", name)
-		default:
-			return s, nil
-		}
-	}
-	return service.Service{}, fmt.Errorf("there is no service %q%s", name, prose.Suggest(name, all.Names()))
-}
+// Named calls [serve.Named].
+func (all Services) Named(name string) (service.Service, error) { return serve.Named(all, name) }
 
 // served is like [Services.Named], but its error suggests an alternative.
 func (all Services) served(workload string) (service.Service, error) {
@@ -62,32 +44,26 @@ func (all Services) served(workload string) (service.Service, error) {
 	return s, nil
 }
 
-// Strategy declares the flags of `eddy serve` for a workload, as [DeclareStrategy] does.
-func (all Services) Strategy(workload string) (Strategy, error) {
+// Strategy declares the flags of `eddy serve` for a workload, as [serve.DeclareStrategy] does.
+func (all Services) Strategy(workload string) (serve.Strategy, error) {
 	s, err := all.served(workload)
 	if err != nil {
-		return Strategy{}, err
+		return serve.Strategy{}, err
 	}
-	return DeclareStrategy(NewFlagSet("serve "+workload), s), nil
+	return serve.DeclareStrategy(flagset.New("serve "+workload), s), nil
 }
 
-// Parse returns the nodes that the flags after "--" describe. If a flag is invalid, the error names it.
-func (all Services) Parse(workload string, args []string) (Nodes, error) {
+// Parse calls [serve.Parse] for the service of a workload.
+func (all Services) Parse(workload string, args []string) (serve.Nodes, error) {
 	s, err := all.served(workload)
 	if err != nil {
-		return Nodes{}, err
+		return serve.Nodes{}, err
 	}
-
-	args = slices.Clone(args) // Each run may parse them again.
-	nodes, hold, err := flagstate.Load(s, args, func(declare flagstate.Flags) (Nodes, error) {
-		return declareStrategy(NewFlagSet("serve "+workload), workload, declare).Parse(args)
-	})
-	nodes.hold = hold
-	return nodes, err
+	return serve.Parse(s, args)
 }
 
 // Nodes is like [Services.Parse], but also checks the initial members and the actor settings against the run.
-func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
+func (all Services) Nodes(o *testbench.Options, args []string) (serve.Nodes, error) {
 	nodes, err := all.Parse(o.Workload, args)
 	if err != nil {
 		return nodes, err
@@ -95,7 +71,7 @@ func (all Services) Nodes(o *testbench.Options, args []string) (Nodes, error) {
 	if served, _ := all.Named(o.Workload); served.Builtin {
 		err = overrides.RejectShards(slices.Concat(nodes.Overrides, o.Overrides))
 	}
-	return nodes, cmp.Or(err, nodes.checkMembers(o))
+	return nodes, cmp.Or(err, checkMembers(nodes, o))
 }
 
 // Simulation validates the options and node arguments, and returns the simulation of a service that they describe.
@@ -112,19 +88,19 @@ func (all Services) Simulation(
 	}
 
 	warnings, err := runsize.Check(&o, runsize.Simulator, runsize.Cluster{Pair: all.pairBytes(&o, nodeArgs)})
-	for _, i := range nodes.intervals {
-		err = cmp.Or(err, runsize.CheckTimer(&o, i.flag, i.period))
+	for _, i := range nodes.Intervals {
+		err = cmp.Or(err, runsize.CheckTimer(&o, i.Flag, i.Period))
 	}
 	if err != nil {
 		return sim.Simulation{}, err
 	}
 
 	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
-	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}
+	simulation := sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: actorsOf(nodes)}
 	if served, _ := all.Named(o.Workload); !served.Builtin {
 		simulation.Actors.SharedVariable = vet.SharedVariable
 	}
-	return simulation.With(o), nodes.checkDisks(&o)
+	return simulation.With(o), checkDisks(nodes, &o)
 }
 
 // pairBytes returns [setting.Setup.PairBytes] for valid node arguments, or 0 unless the service is Eddy's own.

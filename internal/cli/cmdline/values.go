@@ -13,7 +13,6 @@ import (
 	"eddy/internal/base/shell"
 	"eddy/internal/cluster/action"
 	"eddy/internal/cluster/network"
-	"eddy/internal/nodekit/overrides"
 	"eddy/testbench"
 )
 
@@ -148,15 +147,6 @@ func actions(to *[]action.Action) pflag.Value {
 
 func order(to *testbench.Order) pflag.Value {
 	return value[testbench.Order]{to, "0.2.1", testbench.ParseOrder, testbench.Order.String}
-}
-
-// actorOverrides returns the flag value for --actor, which may be repeated.
-func actorOverrides(to *[]string) pflag.Value {
-	parse := func(text string) ([]string, error) {
-		return slices.Concat(*to, strings.Split(text, overrides.Separator)), nil
-	}
-	format := func(all []string) string { return strings.Join(all, overrides.Separator) }
-	return value[[]string]{to, "pattern:key=value", parse, format}
 }
 
 func branches(to *[]testbench.Branch) pflag.Value {

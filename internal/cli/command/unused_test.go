@@ -13,7 +13,9 @@ import (
 
 	"eddy/cli/builtin"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/program"
+	"eddy/internal/cli/serve"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/workload/report"
@@ -38,7 +40,7 @@ func parsed(t *testing.T, p *program.Program, engine, line string) (o testbench.
 	cmd, task, meta := &cobra.Command{}, Task{Processes: engine != Simulator}, report.Meta{}
 	task.Declare(p, cmd, &o)
 	new(Outputs).Declare(cmd.Flags())
-	cmdline.DeclareTrace(cmd.Flags())
+	serve.DeclareTrace(cmd.Flags())
 	if err := cmd.ParseFlags(args); err != nil {
 		t.Fatal(err)
 	}
@@ -176,7 +178,7 @@ var beyondResults = []string{
 
 // With each kind of node, a flag of a run is rejected, or has a warning and no effect, or has an effect and no warning.
 func TestEveryFlagOfARunActsOrWarns(t *testing.T) {
-	p, flags := eddy(t), cmdline.NewFlagSet("")
+	p, flags := eddy(t), flagset.New("")
 	cmdline.Declare(flags, new(testbench.Defaults(p.Workloads)))
 	flags.VisitAll(func(f *pflag.Flag) {
 		probe, known := runProbes[f.Name]

@@ -33,10 +33,12 @@ import (
 	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/flagstate"
 	"eddy/internal/cli/liveactors"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/runsize"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cli/vet"
 	"eddy/internal/engine"
 	"eddy/internal/engine/maelstrom"
@@ -135,7 +137,7 @@ func (s *Set) serviceFlags() *pflag.FlagSet {
 		return s.declared
 	}
 
-	s.declared = cmdline.NewFlagSet("service")
+	s.declared = flagset.New("service")
 	of, err := s.Program.Services.Named(s.Options.Workload)
 	if err == nil && s.Options.Bin == "" {
 		flagstate.Declare(of, s.declared)
@@ -160,7 +162,7 @@ func (s *Set) resolve(values []string) (c Configuration, err error) {
 			continue
 		}
 		if err := set.Set(cmdline.TestFlag(a, values[i])); err != nil {
-			return c, cmdline.ExplainInvalid(err)
+			return c, flagset.ExplainInvalid(err)
 		}
 	}
 
@@ -297,7 +299,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 		}
 	}
 
-	var nodes cmdline.Nodes
+	var nodes serve.Nodes
 	var err error
 	if o.Bin == "" {
 		nodes, err = s.Program.ServeItself(&o, c.NodeArgs)

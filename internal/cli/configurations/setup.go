@@ -14,6 +14,7 @@ import (
 	"eddy/internal/bench/ranking"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/nodeflags"
 	"eddy/internal/cli/program"
 	"eddy/internal/cluster/machine"
@@ -106,7 +107,7 @@ func (s *Set) isUsual(f *pflag.Flag) bool {
 // their usual values.
 func (s *Set) valuesOfTest(o testbench.Options) (values []setting.Value) {
 	declared := testbench.Defaults(s.Program.Workloads)
-	flags := cmdline.NewFlagSet("test")
+	flags := flagset.New("test")
 	cmdline.Declare(flags, &declared)
 	declared = o // The flags point into declared, so they take on the values of o.
 

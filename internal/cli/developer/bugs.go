@@ -7,6 +7,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/program"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -62,7 +63,7 @@ func Bugs(p *program.Program, names, only []string) ([]Bug, error) {
 // withBug returns the simulation that runs a service with a bug.
 func withBug(p *program.Program, s service.Service, b service.Bug) (sim.Simulation, error) {
 	o := testbench.Defaults(p.Workloads)
-	flags := cmdline.NewFlagSet("hunt")
+	flags := flagset.New("hunt")
 	cmdline.Declare(flags, &o)
 	if err := flags.Parse(replaced(s.Hunt, b.Run)); err != nil {
 		return sim.Simulation{}, err

@@ -9,7 +9,9 @@ import (
 
 	"eddy/internal/base/textfile"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/nodeflags"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cli/workers"
 	"eddy/testbench"
 )
@@ -48,7 +50,7 @@ func WithFaultFlags(names []string) []string {
 
 // selected returns those of the named flags that exist, in the order of the names.
 func selected(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
-	set := cmdline.NewFlagSet("")
+	set := flagset.New("")
 	set.SortFlags = false
 	for _, name := range names {
 		if f := flags.Lookup(name); f != nil {
@@ -60,19 +62,19 @@ func selected(flags *pflag.FlagSet, names []string) *pflag.FlagSet {
 
 // serveGroups returns the flag groups of the serve command.
 func serveGroups(flags *pflag.FlagSet) []flagGroup {
-	cluster := cmdline.NewFlagSet("")
+	cluster := flagset.New("")
 	workers.DeclareCluster(cluster)
-	node := cmdline.NewFlagSet("")
-	cmdline.DeclareNode(node)
+	node := flagset.New("")
+	serve.DeclareNode(node)
 
 	own := nodeflags.OfEddy(flags)
 	isOfService := func(name string) bool { return own.Lookup(name) == nil }
-	overNATS := slices.DeleteFunc(cmdline.FlagNames(cluster), isOfService)
-	ofOutput := slices.DeleteFunc(append(cmdline.FlagNames(node), "metrics"), isOfService)
+	overNATS := slices.DeleteFunc(flagset.Names(cluster), isOfService)
+	ofOutput := slices.DeleteFunc(append(flagset.Names(node), "metrics"), isOfService)
 
 	strategy := cmdline.Without(flags, slices.Concat(overNATS, ofOutput, []string{"help", helpAll}))
 	return []flagGroup{
-		{"Strategy", cmdline.FlagNames(strategy)},
+		{"Strategy", flagset.Names(strategy)},
 		{"Cluster over NATS (docs/many-machines.md)", overNATS},
 	}
 }
@@ -82,14 +84,14 @@ const groupedFlags = 30
 
 // FlagHelp returns the sections of a help text that describe flags. Many flags are grouped by topic.
 func (pages Pages) FlagHelp(flags *pflag.FlagSet) string {
-	rest := cmdline.NewFlagSet("")
+	rest := flagset.New("")
 	rest.AddFlagSet(flags)
 
 	var groups []flagGroup
 	switch {
 	case flags.Lookup("cluster") != nil:
 		groups = serveGroups(flags)
-	case len(cmdline.FlagNames(flags)) < groupedFlags:
+	case len(flagset.Names(flags)) < groupedFlags:
 		return flagSection("Flags", rest)
 	default:
 		groups = pages.flagGroups()

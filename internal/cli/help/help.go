@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/internal/base/textfile"
-	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/program"
 )
 
@@ -134,7 +134,7 @@ func (h *Printer) declareHelpAll(cmd *cobra.Command) {
 			h.all = true
 			return flags.Set("help", "true")
 		})
-		flags.Lookup(helpAll).Hidden = cmd.HasParent() && len(cmdline.FlagNames(flags)) < groupedFlags
+		flags.Lookup(helpAll).Hidden = cmd.HasParent() && len(flagset.Names(flags)) < groupedFlags
 	}
 
 	for _, sub := range cmd.Commands() {
@@ -149,7 +149,7 @@ func (h *Printer) firstLevel(cmd *cobra.Command, dashH bool) string {
 	switch name := cmd.Annotations[pageAnnotation]; {
 	case name != "":
 		page = h.Pages.Read(name)
-	case dashH && len(cmdline.FlagNames(cmd.LocalFlags())) >= groupedFlags:
+	case dashH && len(flagset.Names(cmd.LocalFlags())) >= groupedFlags:
 		page = servicePage(cmd.Long)
 	}
 

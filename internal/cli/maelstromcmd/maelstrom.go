@@ -18,6 +18,7 @@ import (
 	"eddy/internal/base/setting"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/help"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/runscmd"
@@ -124,7 +125,7 @@ func (c *maelstromCommand) isEddys(args []string) bool {
 
 // analyze implements `maelstrom analyze`. Like eddy check, it checks a stored run again.
 func (c *maelstromCommand) analyze(args []string) error {
-	flags := cmdline.NewFlagSet("analyze")
+	flags := flagset.New("analyze")
 	run := flags.StringP("test", "t", "-1",
 		"`run` to check again: its directory, or its index in the store (0 is the first, -1 the latest)")
 	wantsHelp := flags.BoolP("help", "h", false, "print this help")
@@ -136,7 +137,7 @@ func (c *maelstromCommand) analyze(args []string) error {
 		return nil
 	}
 	if err != nil {
-		return failMaelstrom(jepsenBadArguments, cmdline.ExplainUnknown(err, flags))
+		return failMaelstrom(jepsenBadArguments, flagset.ExplainUnknown(err, flags))
 	}
 
 	dir := *run
@@ -284,13 +285,13 @@ Exit status: %d valid, %d invalid, %d unknown, %d wrong arguments, %d the test c
 // serveRuns implements `maelstrom serve`.
 func serveRuns(p *program.Program, args []string) error {
 	c := runscmd.Server{Program: p, First: program.Command(nil) + " test -w echo --bin NODE"}
-	flags := cmdline.NewFlagSet("serve")
+	flags := flagset.New("serve")
 	c.Declare(flags)
 	flags.StringVar(&c.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	wantsHelp := flags.BoolP("help", "h", false, "print this help")
 
 	if err := flags.Parse(args); err != nil {
-		return failMaelstrom(jepsenBadArguments, cmdline.ExplainUnknown(err, flags))
+		return failMaelstrom(jepsenBadArguments, flagset.ExplainUnknown(err, flags))
 	}
 	if flags.NArg() > 0 {
 		err := fmt.Errorf("unexpected argument %s: serve takes no arguments", flags.Arg(0))

@@ -20,12 +20,14 @@ import (
 	"eddy/internal/base/shellwords"
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/newcmd"
 	"eddy/internal/cli/outfile"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/reproduce"
 	"eddy/internal/cli/rundir"
 	"eddy/internal/cli/scaffold"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cli/trust"
 	"eddy/internal/cluster/action"
 	"eddy/internal/show/local"
@@ -132,9 +134,9 @@ func parseLine(p *program.Program, line string) (play.Start, error) {
 	cmd := new(cobra.Command)
 	task.Declare(p, cmd, &o)
 	flags := cmd.Flags()
-	cmdline.DeclareTrace(flags) // A command from a report may have these flags. The page traces the run anyway.
+	serve.DeclareTrace(flags) // A command from a report may have these flags. The page traces the run anyway.
 	if err := flags.Parse(words); err != nil {
-		return play.Start{}, cmdline.ExplainUnknown(err, flags)
+		return play.Start{}, flagset.ExplainUnknown(err, flags)
 	}
 
 	args, nodeArgs := command.SplitAtDash(cmd, flags.Args())

@@ -20,6 +20,7 @@ import (
 	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/command"
 	"eddy/internal/cli/cputime"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cluster"
 	"eddy/internal/cluster/action"
 	"eddy/internal/show/local"
@@ -395,7 +396,7 @@ func TestAStoredRunIsOpenedWithItsFlags(t *testing.T) {
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
-	open, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), out.Meta.Dir)
+	open, err := (&playCommand{program: eddy}).openStored(flagset.New("play"), out.Meta.Dir)
 	if err != nil || open.bin != "" || open.stored != nil {
 		t.Fatalf("got %v, %v, want a scene to simulate, without a program or a stored run", open, err)
 	}
@@ -404,10 +405,10 @@ func TestAStoredRunIsOpenedWithItsFlags(t *testing.T) {
 		t.Errorf("got %+v, want broadcast on 5 nodes with seed 1, the cut, and the flags of flood without acks", start)
 	}
 	gone := filepath.Join(store, "gone")
-	if _, err := (&playCommand{program: eddy}).open(cmdline.NewFlagSet("play"), []string{gone}, nil); err == nil || err.Error() != "there is no run "+gone+": eddy runs lists the stored runs" {
+	if _, err := (&playCommand{program: eddy}).open(flagset.New("play"), []string{gone}, nil); err == nil || err.Error() != "there is no run "+gone+": eddy runs lists the stored runs" {
 		t.Errorf("a run that is gone: %v", err)
 	}
-	if _, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), filepath.Join(store, "gone")); err == nil || !strings.Contains(err.Error(), "is not a run directory") {
+	if _, err := (&playCommand{program: eddy}).openStored(flagset.New("play"), filepath.Join(store, "gone")); err == nil || !strings.Contains(err.Error(), "is not a run directory") {
 		t.Errorf("a store that is gone: %v", err)
 	}
 }
@@ -492,7 +493,7 @@ func TestARunOfProcessesIsShownAsItsFilesHaveIt(t *testing.T) {
 	if err := os.WriteFile(made, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	open, err := (&playCommand{program: eddy}).openStored(cmdline.NewFlagSet("play"), out.Meta.Dir)
+	open, err := (&playCommand{program: eddy}).openStored(flagset.New("play"), out.Meta.Dir)
 	if err != nil || open.stored == nil {
 		t.Fatalf("got the error %v, want the stored run to be opened", err)
 	}

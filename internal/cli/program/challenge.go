@@ -11,7 +11,9 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/base/prose"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/nodeflags"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cluster/machine"
 	"eddy/testbench"
 	"eddy/workload"
@@ -45,8 +47,8 @@ func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 
 // changesProtocol reports whether there are node flags other than those for logs, traces and actors.
 func changesProtocol(args []string) bool {
-	flags := cmdline.NewFlagSet("node")
-	cmdline.DeclareStrategy(flags, service.Service{Flags: service.Fixed(nil), Builtin: true})
+	flags := flagset.New("node")
+	serve.DeclareStrategy(flags, service.Service{Flags: service.Fixed(nil), Builtin: true})
 	return flags.Parse(args) != nil
 }
 

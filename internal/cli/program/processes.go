@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 
 	"eddy/internal/base/glob"
-	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/nodeflags"
+	"eddy/internal/cli/serve"
 	"eddy/internal/engine/wasi"
 	"eddy/internal/nodekit/disk"
 	"eddy/testbench"
@@ -15,7 +15,7 @@ import (
 
 // ServeItself configures o so that every node runs this program. It validates the node flags first, so that a mistake
 // produces a single error rather than one per node.
-func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes cmdline.Nodes, err error) {
+func (p *Program) ServeItself(o *testbench.Options, flags []string) (nodes serve.Nodes, err error) {
 	nodes, err = p.Services.Nodes(o, flags)
 	if err != nil {
 		return nodes, err

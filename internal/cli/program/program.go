@@ -5,7 +5,6 @@
 package program
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -16,7 +15,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/internal/cli/cmdline"
-	"eddy/internal/cli/flagstate"
+	"eddy/internal/cli/serve"
 	"eddy/internal/engine/programs"
 	"eddy/workload"
 )
@@ -39,30 +38,14 @@ type Subcommand struct {
 // variable instead of a parameter of cli.Main, because users could do nothing with such a parameter.
 var DeveloperCommands []Subcommand
 
-// New returns the program for the given services, with an error that describes any invalid ones. If serves names a
-// service, the program only runs a node of that service and must start quickly, so New checks only that service's
-// flags. The function more declares any additional flags that all services share.
+// New returns the program for the given services, with an error that describes any invalid ones. It passes its
+// arguments to [serve.Check].
 func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (*Program, error) {
-	if len(services) == 0 {
-		return nil, errors.New("cli.Main needs at least one service")
-	}
-
 	log := func(text string) { fmt.Fprintln(os.Stderr, text) }
 	p := &Program{Services: services, Loader: programs.NewLoader(cacheDir(), log)}
-	flagstate.BeginCommand()
 
-	checksAll := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })
-	var wrong []error
-	for _, s := range services {
-		err := cmdline.Check(s, p.Workloads)
-		if err == nil && (checksAll || s.Workload.Name == serves) {
-			err = cmdline.CheckFlags(s, more)
-		}
-		if err != nil {
-			wrong = append(wrong, err)
-			continue
-		}
-
+	valid, err := serve.Check(services, serves, more)
+	for _, s := range valid {
 		p.Workloads = append(p.Workloads, s.Workload)
 		for _, c := range s.Workload.Challenges {
 			challenge := Challenge{Challenge: c, Workload: s.Workload.Name, Best: s.Best[c.Number]}
@@ -71,7 +54,7 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 	}
 
 	slices.SortFunc(p.Challenges, func(a, b Challenge) int { return strings.Compare(a.Number, b.Number) })
-	return p, errors.Join(wrong...)
+	return p, err
 }
 
 // CompleteWorkload offers the workload names as shell completions for a command's first argument.

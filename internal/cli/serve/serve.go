@@ -1,190 +1,177 @@
-// Package serve implements eddy serve, which runs one node of a service.
+// Package serve runs one node of a service. It checks the services of a program, declares the flags of their nodes,
+// and builds a node from those flags.
+//
+// It is all of the command that a program contains if the simulator builds it. Users wait for that build, so the
+// package must not import the test bench, the engines, NATS or cobra. Package servecmd adds the help and the clusters.
 package serve
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
-	"github.com/mattn/go-isatty"
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
 	"eddy/cli/service"
-	"eddy/internal/actorkit/hosted"
-	"eddy/internal/cli/cmdline"
-	"eddy/internal/cli/command"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/cli/nodeflags"
-	"eddy/internal/cli/program"
-	"eddy/internal/cli/progress"
-	"eddy/internal/cli/workers"
 	"eddy/internal/nodekit/replay"
 )
 
-// Command returns the command serve, which has a subcommand for each service. If only names a service, the subcommands
-// for the other services are omitted.
-func Command(p *program.Program, only string) *cobra.Command {
-	serve := &cobra.Command{
-		Args: cobra.ArbitraryArgs,
-		// The flags belong to the services. If the service is missing, report that rather than an unknown flag.
-		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
-		RunE: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return fmt.Errorf("missing service: specify one of %s", strings.Join(p.Services.Names(), ", "))
-			}
-			_, err := p.Services.Named(args[0])
-			return err
-		},
+// Main runs the command serve on stdin and stdout, given a program's whole command line. That may be empty if there is
+// only one service.
+func Main(services []service.Service, args []string) error {
+	names := Names(services)
+	if len(args) == 0 && len(names) == 1 {
+		args = []string{"serve", names[0]}
+	}
+	name, rest := splitCommand(args, names)
+	if _, err := Check(services, name, func(*pflag.FlagSet) {}); err != nil {
+		return err
+	}
+	if name == "" {
+		return fmt.Errorf("the arguments %q name no service: to run a node, put serve SERVICE first after --, "+
+			"with one of %s", strings.Join(args, " "), strings.Join(names, ", "))
 	}
 
-	_, err := p.Services.Named(only)
-	for _, s := range p.Services {
-		if s.Flags != nil && (err != nil || s.Workload.Name == only) {
-			serve.AddCommand(serveOne(s))
-		}
-	}
-	return serve
-}
-
-// Simulated reports whether the simulator has built the program as WebAssembly. Such a program calls only [Node], so
-// the linker omits the other commands. They contain a web server, and would take minutes to compile after every edit.
-const Simulated = hosted.Active && runtime.GOOS == "wasip1"
-
-// Node runs the command serve, given a program's whole command line. That may be empty if there is only one service.
-func Node(services cmdline.Services, args []string) error {
-	if len(args) == 0 && len(services) == 1 {
-		args = []string{"serve", services[0].Workload.Name}
-	}
-	if len(args) < 2 || args[0] != "serve" {
-		return fmt.Errorf("to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s",
-			strings.Join(services.Names(), ", "))
-	}
-
-	s, err := services.Named(args[1])
+	s, err := Named(services, name)
 	if err != nil {
 		return err
 	}
-	if s.Flags == nil {
-		return fmt.Errorf("the workload %s has no service", args[1])
+	flags := flagset.New("serve " + name)
+	declared := Declare(flags, s)
+	if err := flags.Parse(rest); errors.Is(err, pflag.ErrHelp) {
+		return errors.New("a simulated node prints no help: build the program with go build, and run it with --help")
+	} else if err != nil {
+		return flagset.ExplainUnknown(err, flags)
+	}
+	if flags.NArg() > 0 {
+		return fmt.Errorf("serve %s: %q is not a flag", name, flags.Arg(0))
 	}
 
-	cmd := serveOne(s)
-	if err := cmd.ParseFlags(args[2:]); err != nil {
-		return cmdline.ExplainUnknown(err, cmd.Flags())
-	}
-	if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
+	made, err := declared.Build()
+	if err != nil {
 		return err
 	}
-	return cmd.RunE(cmd, args[2:])
+	return declared.Run(made, func(options node.Options) error { return On(os.Stdin, made.Service, options) })
 }
 
-func serveOne(s service.Service) *cobra.Command {
-	cmd := &cobra.Command{Use: s.Workload.Name, Short: s.Short, Long: s.Long, Args: cobra.NoArgs}
-	flags := cmd.Flags()
-	strategy := cmdline.DeclareStrategy(flags, s)
-	cluster := workers.DeclareCluster(flags)
-	var metrics time.Duration
-	var record func() (node.RecordOptions, error)
+// splitCommand returns the service that a serve command names, and its other arguments. Flags may precede both words,
+// as they may with cobra. If there is no service of the given names, the result is the word in its position, or "".
+func splitCommand(args, names []string) (name string, rest []string) {
+	all := nodeflags.Split(args)
+	take := func(matches func(word string) bool) (word string) {
+		i := slices.IndexFunc(all, func(f nodeflags.Flag) bool { return f.Name == "" && matches(f.Args[0]) })
+		if i >= 0 {
+			word = all[i].Args[0]
+			all = slices.Delete(all, i, i+1)
+		}
+		return word
+	}
+
+	if take(func(word string) bool { return word == "serve" }) == "" {
+		return "", nil
+	}
+	name = take(func(word string) bool { return slices.Contains(names, word) })
+	if name == "" {
+		name = take(func(word string) bool { return !strings.HasPrefix(word, "-") })
+	}
+
+	for _, f := range all {
+		rest = append(rest, f.Args...)
+	}
+	return name, rest
+}
+
+// ServedBy returns the name of the service if args are a serve command, and "" otherwise.
+func ServedBy(args []string) string {
+	if len(args) > 1 && args[0] == "serve" {
+		return args[1]
+	}
+	return ""
+}
+
+// Flags holds the flags of a node that is a process of its own.
+type Flags struct {
+	Strategy Strategy
+	metrics  time.Duration
+	record   func() (node.RecordOptions, error)
+}
+
+// Declare declares the flags of a node of the service.
+func Declare(flags *pflag.FlagSet, s service.Service) *Flags {
+	f := &Flags{Strategy: DeclareStrategy(flags, s)}
 	nodeflags.Add(flags, func(added *pflag.FlagSet) {
-		DeclareMetrics(added, &metrics, 0)
-		record = declareRecord(added)
+		DeclareMetrics(added, &f.metrics, 0)
+		f.record = declareRecord(added)
 	})
-
-	cmd.RunE = func(*cobra.Command, []string) error {
-		made, err := strategy.Build()
-		if err == nil {
-			err = CheckMetrics(metrics)
-		}
-		if err != nil {
-			return err
-		}
-		if !Simulated && cluster.Given(flags) {
-			made.Service, err = cluster.KeepData(s, strategy, made.Service)
-			if err != nil {
-				return err
-			}
-		}
-		if os.Getenv(replay.Variable) != "" { // A replay reads the recording instead of the node's usual input.
-			return node.Run(made.Service, node.Options{})
-		}
-
-		recorded, err := record()
-		if err != nil {
-			return err
-		}
-		log, records, closeLog := node.NewTracedLog(os.Stderr, made.LogLevel)
-		defer closeLog()
-		for _, text := range cluster.Warnings(made.Warnings) {
-			log.Warn(text)
-		}
-
-		made.Trace.To = records
-		if !nodeflags.OfEddy(flags).Changed("trace") {
-			made.Trace.Mode = "" // The node then obeys node.TraceVariable.
-		}
-		options := node.Options{
-			LineMax: made.LineMax,
-			Log:     log,
-			Trace:   made.Trace,
-			Metrics: metrics,
-			Record:  recorded,
-			Actors:  made.Overrides,
-		}
-		defer runtime.KeepAlive(newBallast())
-
-		if !Simulated && cluster.Given(flags) {
-			ctx, release := progress.UntilInterrupt()
-			defer release()
-			return cluster.Serve(ctx, flags, s, made.Service, options)
-		}
-
-		if isatty.IsTerminal(os.Stdin.Fd()) {
-			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, "+
-				"starting with init. To run a cluster, use %s test %s.\n", program.Command(nil), s.Workload.Name)
-		}
-		terminated, release := onTerminate()
-		defer release()
-		options.In = cmd.InOrStdin()
-		options.Stop = terminated
-		if err := node.Run(made.Service, options); err != nil {
-			return command.ExitStatus(1) // The node has already logged the error.
-		}
-		return nil
-	}
-	yieldHelp(cmd)
-	return cmd
+	return f
 }
 
-// yieldHelp keeps cobra from claiming --help or -h if the service has declared them.
-func yieldHelp(cmd *cobra.Command) {
-	flags := cmd.Flags()
-	if flags.Lookup("help") == nil {
-		if flags.ShorthandLookup("h") != nil {
-			flags.Bool("help", false, "help for "+cmd.Name())
-		}
-		return
+// Build checks the parsed flags, and builds the service.
+func (f *Flags) Build() (Nodes, error) {
+	made, err := f.Strategy.Build()
+	if err != nil {
+		return made, err
+	}
+	return made, CheckMetrics(f.metrics)
+}
+
+// Run opens the node's log, and calls run with the options that the flags specify. A replay reads the recording instead
+// of the node's usual input, so there Run runs the node itself.
+func (f *Flags) Run(made Nodes, run func(node.Options) error) error {
+	if os.Getenv(replay.Variable) != "" {
+		return node.Run(made.Service, node.Options{})
 	}
 
-	// Cobra interprets --help whenever it parses the flags, so the command parses them itself.
-	run := cmd.RunE
-	cmd.ResetFlags()
-	cmd.DisableFlagParsing = true
-	cmd.Args = cobra.ArbitraryArgs
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := flags.Parse(args); err != nil {
-			return cmdline.ExplainUnknown(err, flags)
-		}
-		if err := cobra.NoArgs(cmd, flags.Args()); err != nil {
-			return err
-		}
-		return run(cmd, nil)
+	recorded, err := f.record()
+	if err != nil {
+		return err
 	}
+	log, records, closeLog := node.NewTracedLog(os.Stderr, made.LogLevel)
+	defer closeLog()
+	for _, text := range made.Warnings {
+		log.Warn(text)
+	}
+
+	made.Trace.To = records
+	if !nodeflags.OfEddy(f.Strategy.Set).Changed("trace") {
+		made.Trace.Mode = "" // The node then obeys node.TraceVariable.
+	}
+	defer runtime.KeepAlive(newBallast())
+	return run(node.Options{
+		LineMax: made.LineMax,
+		Log:     log,
+		Trace:   made.Trace,
+		Metrics: f.metrics,
+		Record:  recorded,
+		Actors:  made.Overrides,
+	})
+}
+
+// ErrLogged means that a node has failed, and has already logged the reason.
+var ErrLogged = errors.New("the node has failed")
+
+// On runs a node until its input ends or the process gets SIGTERM. Its only error is [ErrLogged].
+func On(in io.Reader, s node.Service, options node.Options) error {
+	terminated, release := onTerminate()
+	defer release()
+
+	options.In = in
+	options.Stop = terminated
+	if err := node.Run(s, options); err != nil {
+		return ErrLogged
+	}
+	return nil
 }
 
 // repeatedSignal is the time in which a second SIGTERM is a duplicate of the first. timeout(1) sends its signal first

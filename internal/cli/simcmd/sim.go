@@ -22,6 +22,7 @@ import (
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/progress"
 	"eddy/internal/cli/searches"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cli/vet"
 	"eddy/internal/cli/workers"
 	"eddy/internal/engine"
@@ -43,7 +44,7 @@ type simCommand struct {
 	times   int // the value of --test-count
 	many    searches.Search
 	debug   string // --debug: a node and a time, such as n1@0.9s
-	trace   *cmdline.Trace
+	trace   *serve.Trace
 }
 
 // Command returns the command eddy sim.
@@ -78,7 +79,7 @@ func (c *simCommand) declare(flags *pflag.FlagSet) {
 
 	flags.StringVar(&c.debug, "debug", "",
 		"pause a `node` for a debugger at a given time, such as n1@0.9s (docs/debug.md)")
-	c.trace = cmdline.DeclareTrace(flags)
+	c.trace = serve.DeclareTrace(flags)
 	flags.Lookup("bin").Usage = command.SimulatedBin
 }
 

@@ -24,6 +24,7 @@ import (
 	"eddy/internal/cli/outfile"
 	"eddy/internal/cli/program"
 	"eddy/internal/cli/runsize"
+	"eddy/internal/cli/serve"
 	"eddy/internal/cli/vet"
 	"eddy/internal/cli/workers"
 	"eddy/internal/engine"
@@ -42,7 +43,7 @@ type testCommand struct {
 	to          command.Outputs
 	engine      string // the value of --engine
 	times       int    // the value of --test-count
-	trace       *cmdline.Trace
+	trace       *serve.Trace
 	remote      *workers.Nodes
 	instruments instruments
 }
@@ -63,7 +64,7 @@ func Command(p *program.Program) *cobra.Command {
 	flags.StringVar(&c.engine, "engine", "",
 		"maelstrom, builtin or nats (nodes on other machines); default: Maelstrom if it is installed")
 	c.remote = workers.DeclareNodes(flags, command.LogToStderr)
-	c.trace = cmdline.DeclareTrace(flags)
+	c.trace = serve.DeclareTrace(flags)
 	c.instruments.declare(flags)
 
 	help.Hide(flags, command.OnlySimulated...)
@@ -76,11 +77,11 @@ func Command(p *program.Program) *cobra.Command {
 type plan struct {
 	meta       report.Meta
 	engine     engine.Engine
-	bin        string        // the value of --bin; [testCommand.resolveProgram] may replace it in the options
-	given      []string      // the arguments after "--"
-	nodeArgs   []string      // given, combined with the node flags of a challenge
-	nodes      cmdline.Nodes // the parsed flags of Eddy's own nodes
-	actorFlags []string      // the values of --actor, both of the nodes and of the command
+	bin        string      // the value of --bin; [testCommand.resolveProgram] may replace it in the options
+	given      []string    // the arguments after "--"
+	nodeArgs   []string    // given, combined with the node flags of a challenge
+	nodes      serve.Nodes // the parsed flags of Eddy's own nodes
+	actorFlags []string    // the values of --actor, both of the nodes and of the command
 }
 
 // run makes the runs that the command line specifies, up to the first failure.
@@ -243,7 +244,7 @@ func (c *testCommand) forgetFiles(outcome *testbench.Outcome) {
 }
 
 // resolveProgram determines which program runs the nodes. For Eddy's own nodes, it also returns their parsed flags.
-func (c *testCommand) resolveProgram(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdline.Nodes, err error) {
+func (c *testCommand) resolveProgram(flags *pflag.FlagSet, nodeArgs []string) (nodes serve.Nodes, err error) {
 	o := &c.options
 	bin := o.Bin
 	if bin == "" {

@@ -17,8 +17,8 @@ import (
 	"eddy/cli/service"
 	"eddy/internal/base/shell"
 	"eddy/internal/base/statedir"
-	"eddy/internal/cli/cmdline"
 	"eddy/internal/cli/nodeflags"
+	"eddy/internal/cli/serve"
 	"eddy/internal/nodekit/disk"
 	"eddy/internal/nodekit/nodestate"
 	"eddy/internal/nodekit/replay"
@@ -44,7 +44,7 @@ const secondCluster = "To run a second cluster on this machine, give it another 
 // KeepData decides where a node of the cluster and its embedded server keep their data, and logs where the node does.
 // It returns the service to pass to [Cluster.Serve], given the one that the strategy has built, or an error if the node
 // would ignore or misread the data that is there.
-func (c *Cluster) KeepData(s service.Service, strategy cmdline.Strategy, built node.Service) (node.Service, error) {
+func (c *Cluster) KeepData(s service.Service, strategy serve.Strategy, built node.Service) (node.Service, error) {
 	own := nodeflags.OfEddy(strategy.Set)
 	if err := c.check(strategy.Set, own, s.Workload.Name); err != nil {
 		return nil, err
@@ -154,7 +154,7 @@ func recording(built node.Service, record placeRecord, places []place) node.Serv
 }
 
 // acceptsData reports whether the service has Eddy's flag --data, and would use a directory with its other flags.
-func acceptsData(strategy cmdline.Strategy, own *pflag.FlagSet) bool {
+func acceptsData(strategy serve.Strategy, own *pflag.FlagSet) bool {
 	data := own.Lookup("data")
 	if data == nil {
 		return false

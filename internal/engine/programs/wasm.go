@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 
-	"eddy/internal/base/modpath"
 	"eddy/internal/engine/guest"
 	"eddy/internal/engine/wasi"
 )
@@ -91,8 +90,5 @@ func (b builder) wasmInstead(path string, how Build, reason error) (guest.Execut
 
 // listens reports whether a module built from Go can listen on a socket. Importing package net does not show that,
 // because many logging and flag packages import it. The linker keeps these functions, and their names, only if they
-// are reachable. A program that calls cli.Main may contain Eddy's own web server, so the test does not apply to it.
-func listens(code []byte) bool {
-	return bytes.Contains(code, []byte("net.(*sysListener).listen")) &&
-		!bytes.Contains(code, []byte(modpath.Module+"/internal/show/local.Listen"))
-}
+// are reachable.
+func listens(code []byte) bool { return bytes.Contains(code, []byte("net.(*sysListener).listen")) }

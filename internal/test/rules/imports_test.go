@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/base/modpath"
 	"eddy/internal/test/inputs"
 )
@@ -172,6 +173,25 @@ func TestOnlyProgramsWithRaftCompileProtobuf(t *testing.T) {
 	for _, pkg := range []string{"eddy/examples/counter", "eddy/simtest", "eddy/cli", "eddy/gossip", "eddy/kafka"} {
 		if n := count(pkg); n > 0 {
 			t.Errorf("%s imports %d packages of protobuf and Raft, want none", pkg, n)
+		}
+	}
+}
+
+// Users wait for this build before their first verdict.
+func TestSimulatedNodeCompilesNoOtherCommand(t *testing.T) {
+	inputs.Module()
+	heavy := []string{"eddy/testbench", "eddy/trace", "github.com/nats-io/nats.go", "github.com/spf13/cobra",
+		"github.com/tetratelabs/wazero"}
+
+	for tag, want := range map[string]bool{"": true, hosted.BuildTag: false, hosted.WASIBuildTag: false} {
+		out, err := exec.Command("go", "list", "-deps", "-tags", tag, "eddy/examples/counter").CombinedOutput()
+		if err != nil {
+			t.Fatalf("go list: %v\n%s", err, out)
+		}
+		for _, pkg := range heavy {
+			if got := slices.Contains(strings.Fields(string(out)), pkg); got != want {
+				t.Errorf("with the tag %q, a program on cli.Main imports %s: %t, want %t", tag, pkg, got, want)
+			}
 		}
 	}
 }

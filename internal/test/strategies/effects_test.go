@@ -11,6 +11,7 @@ import (
 	"eddy/cli/builtin"
 	"eddy/cli/service"
 	"eddy/internal/cli/cmdline"
+	"eddy/internal/cli/flagset"
 	"eddy/internal/services/txn"
 	"eddy/internal/services/txn/serial"
 	"eddy/internal/services/uniqueids"
@@ -112,7 +113,7 @@ func TestEveryFlagActsOrWarns(t *testing.T) {
 	services := cmdline.Services(builtin.Services())
 	for _, s := range services {
 		for _, strategy := range strategiesOf(s) {
-			flags := cmdline.NewFlagSet("")
+			flags := flagset.New("")
 			s.Flags(flags)
 			flags.VisitAll(func(f *pflag.Flag) {
 				if f.Name == "strategy" || f.Name == "bug" {

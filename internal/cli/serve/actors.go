@@ -1,7 +1,9 @@
-package cmdline
+package serve
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -20,7 +22,7 @@ type actorFlags struct {
 func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 	f := &actorFlags{}
 	nodeflags.Add(flags, func(added *pflag.FlagSet) {
-		added.Var(actorOverrides(&f.given), "actor",
+		added.Var((*Overrides)(&f.given), "actor",
 			"override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; "+
 				"repeatable (docs/benchmarks.md)")
 		added.IntVar(&f.mailbox, "mailbox", 0,
@@ -51,4 +53,15 @@ func (f *actorFlags) overrides() (all []string, err error) {
 	all = append(all, f.given...)
 	_, err = overrides.ParseAll(all)
 	return all, err
+}
+
+// Overrides is the value of the flag --actor, which may be repeated.
+type Overrides []string
+
+func (o *Overrides) Type() string   { return "pattern:key=value" }
+func (o *Overrides) String() string { return strings.Join(*o, overrides.Separator) }
+
+func (o *Overrides) Set(text string) error {
+	*o = slices.Concat(*o, strings.Split(text, overrides.Separator))
+	return nil
 }

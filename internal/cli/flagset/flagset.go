@@ -1,4 +1,5 @@
-package cmdline
+// Package flagset creates sets of flags, and explains their errors.
+package flagset
 
 import (
 	"cmp"
@@ -29,7 +30,7 @@ func ExplainUnknown(err error, flags *pflag.FlagSet) error {
 		}
 	}
 
-	if near := prose.Nearest(name, FlagNames(flags)); near != "" {
+	if near := prose.Nearest(name, Names(flags)); near != "" {
 		return fmt.Errorf("%w; did you mean --%s?", err, near)
 	}
 	return err
@@ -61,15 +62,15 @@ func ExplainInvalid(err error) error {
 	return fmt.Errorf("--%s: %w", flag.Name, invalid.Unwrap())
 }
 
-// FlagNames returns the names of the flags in a set, in order.
-func FlagNames(set *pflag.FlagSet) []string {
+// Names returns the names of the flags in a set, in order.
+func Names(set *pflag.FlagSet) []string {
 	var names []string
 	set.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
 	return names
 }
 
-// NewFlagSet returns a flag set that returns its errors and prints nothing.
-func NewFlagSet(name string) *pflag.FlagSet {
+// New returns a flag set that returns its errors and prints nothing.
+func New(name string) *pflag.FlagSet {
 	flags := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	return flags

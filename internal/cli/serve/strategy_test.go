@@ -1,4 +1,4 @@
-package cmdline
+package serve
 
 import (
 	"strings"
@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/service"
+	"eddy/internal/cli/flagset"
 	"eddy/workload/echo"
 )
 
@@ -22,7 +23,7 @@ func TestFullTraceHasTheProgramsInfoLinesUnlessALevelIsGiven(t *testing.T) {
 	for args, want := range map[string]int{
 		"": 0, "--trace messages": 0, "--trace full": 1, "--trace full --log-level warn": 0, "--trace full --log-level info": 1,
 	} {
-		nodes, err := DeclareStrategy(NewFlagSet("nodes"), logging).Parse(strings.Fields(args))
+		nodes, err := DeclareStrategy(flagset.New("nodes"), logging).Parse(strings.Fields(args))
 		if err != nil {
 			t.Fatal(err)
 		}
