@@ -90,7 +90,7 @@ func TestEveryFormOfAFlagGivesTheResultsOfALocalVariable(t *testing.T) {
 
 func TestEveryFormOfAFlagGivesTheResultsOfALocalVariableInRerunsAndOnWorkers(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It needs a NATS server.
+	testscale.WideOnly(t)
 	expectResultsOfLocalVariables(t, furtherFlagCommands)
 }
 

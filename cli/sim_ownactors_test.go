@@ -42,10 +42,11 @@ func ownNode(t *testing.T) string {
 // ownNodeBuilds lets one run on each engine fill the caches. Otherwise, parallel tests would all compile the same code.
 var ownNodeBuilds = map[bool]*sync.Once{false: {}, true: {}}
 
-// TestAsWebAssembly repeats the tests of a user's own actors on the engine that macOS has. The gate runs a sample.
+// TestAsWebAssembly repeats the tests of a user's own actors on the engine that macOS has. The gate runs the first,
+// and the set wide the rest of a sample.
 func TestAsWebAssembly(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name   string
 		test   func(*testing.T)
 		sample bool
@@ -67,6 +68,7 @@ func TestAsWebAssembly(t *testing.T) {
 			if !c.sample {
 				testscale.DeepOnly(t)
 			}
+			testscale.WideUnless(t, i == 0)
 			c.test(t)
 		})
 	}

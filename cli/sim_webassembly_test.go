@@ -46,10 +46,10 @@ func TestWebAssemblyNamesTheChecksThatItCannotMake(t *testing.T) {
 	}
 }
 
-// A program that calls cli.Main contains the command's web server, unless the simulator builds it.
+// The command's web server must not make the simulator take a program that calls cli.Main for one that needs sockets.
 func TestProgramWithEddysCommandsRunsAsWebAssembly(t *testing.T) {
 	t.Parallel()
-	testscale.DeepOnly(t) // It compiles most of Eddy for WebAssembly.
+	testscale.WideOnly(t)
 	bin, err := filepath.Abs("../examples/shards")
 	if err != nil {
 		t.Fatal(err)

@@ -2,11 +2,10 @@ package cli
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"eddy/internal/test/built"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )
@@ -15,14 +14,10 @@ import (
 func TestToolsWorkWithMaelstromsLibrary(t *testing.T) {
 	testscale.CheckOnly(t) // It links another program.
 	t.Parallel()
-	example := filepath.Join(t.TempDir(), "node")
-	out, err := exec.Command("go", "build", "-o", example, "eddy/examples/maelstromnode").CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	example := built.Program(t, "../examples/maelstromnode")
 	// This node logs metrics but ignores --actor, like a program that uses package zaplog.
 	ignoring := example + "-ignoring"
-	err = os.WriteFile(ignoring, []byte("#!/bin/sh\nunset EDDY_ACTORS\nexec '"+example+"'\n"), 0o755)
+	err := os.WriteFile(ignoring, []byte("#!/bin/sh\nunset EDDY_ACTORS\nexec '"+example+"'\n"), 0o755)
 	if err != nil {
 		t.Fatal(err)
 	}

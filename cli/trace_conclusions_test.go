@@ -52,6 +52,7 @@ func TestConclusionsAboutTheStartersAreTrue(t *testing.T) {
 	for _, workload := range []string{"broadcast", "g-counter", "kafka"} {
 		for _, lang := range []string{"go", "go-library"} {
 			t.Run(lang+"/"+workload, func(t *testing.T) {
+				testscale.WideUnless(t, workload == "broadcast")
 				dir := filepath.Join(t.TempDir(), "node")
 				if _, err := scaffold.Write(scaffold.Project{Dir: dir, Lang: lang, Workload: workload, Eddy: source}); err != nil {
 					t.Fatal(err)

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/testdata/ownnode/services"
+	"eddy/internal/test/built"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 )
@@ -106,10 +106,7 @@ func asProgram(program, flags string) func(*testing.T) string {
 func onProcesses(program, flags string, keepsTimes bool) func(*testing.T) string {
 	return func(t *testing.T) string {
 		testscale.CheckOnly(t) // It links another program.
-		store, bin := t.TempDir(), filepath.Join(t.TempDir(), "node")
-		if text, err := exec.Command("go", "build", "-o", bin, program).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, text)
-		}
+		store, bin := t.TempDir(), built.Program(t, program)
 		args := append([]string{"--engine", "builtin", "--bin", bin, "--store", store}, strings.Fields(flags)...)
 		eddytest.Output(t, "test "+loggingFlags, args...)
 

@@ -24,7 +24,7 @@ func needSQLite(t *testing.T) {
 
 func hasSQLite() bool {
 	_, err := exec.LookPath("sqlite3")
-	return err == nil || os.Getenv("EDDY_CHECK") != ""
+	return err == nil || testscale.IsLong()
 }
 
 // queried returns the rows of a query.

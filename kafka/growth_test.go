@@ -6,10 +6,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/test/built"
 )
 
 // storedNode is an eddy process with a journal, and the pipes of its only client.
@@ -73,10 +74,7 @@ func (n *storedNode) stop(b *testing.B) {
 //
 //	TMPDIR=/dev/shm go test -run '^$' -bench Stored -benchtime 1x ./kafka
 func BenchmarkStored(b *testing.B) {
-	eddy := filepath.Join(b.TempDir(), "eddy")
-	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("cannot build eddy: %v\n%s", err, out)
-	}
+	eddy := built.Program(b, "../cmd/eddy")
 
 	const entry, batchSize, keys = 10_000, 16, 100
 	const send = `{"src":"c1","dest":"n1","body":{"type":"send","key":"%d","msg":"%s","msg_id":%d}}` + "\n"

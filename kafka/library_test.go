@@ -9,7 +9,6 @@ import (
 	stdlog "log"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -19,6 +18,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
+	"eddy/internal/test/built"
 )
 
 const (
@@ -142,10 +142,7 @@ func timeSends(b *testing.B, run func(io.Reader, io.Writer) error) time.Duration
 //
 //	go test -run '^$' -bench Memory -benchtime 1x ./kafka
 func BenchmarkMemory(b *testing.B) {
-	eddy := filepath.Join(b.TempDir(), "eddy")
-	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("cannot build eddy: %v\n%s", err, out)
-	}
+	eddy := built.Program(b, "../cmd/eddy")
 	for _, strategy := range []Strategy{Local, Leaderless} {
 		b.Run(string(strategy), func(b *testing.B) {
 			largest := 0.0

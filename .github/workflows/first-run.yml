@@ -22,7 +22,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.27" # With go-version-file, the job would get the oldest release that go.mod allows.
+          check-latest: true
       - name: Run challenge 3d
         # A shared runner may miss a latency target, which fails the task, but the run must be valid.
         run: |

@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run as parallel jobs. A test checks that every step is in exactly one of them.
+# Runs the gate and the set wide as parallel jobs. A test checks that every step is in exactly one of them.
 name: Gate
 
 on:
@@ -18,13 +18,15 @@ jobs:
       matrix:
         include:
           - name: linters
-            steps: gofmt vet 32bit systems eddyvet starters staticcheck tools otlp
+            steps: gofmt vet types eddyvet starters staticcheck tools otlp
           - name: tests
-            steps: tests
+            steps: engines tests
           - name: commands
             steps: histories pages seeds manual outside readme archive browser clusters
           - name: race
-            steps: short fuzz processes race
+            steps: install short processes race
+          - name: wide
+            steps: wide-types wide-fuzz wide-tests
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -33,7 +35,8 @@ jobs:
           fetch-depth: 0 # The tests of compatibility read earlier releases.
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.27" # With go-version-file, the job would get the oldest release that go.mod allows.
+          check-latest: true
       - uses: actions/setup-python@v7
         with:
           python-version: "3.15"

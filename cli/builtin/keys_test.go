@@ -6,11 +6,12 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/test/built"
 )
 
 // served is a node that runs as a separate process. It works only on Linux.
@@ -24,10 +25,7 @@ type served struct {
 
 func serve(b *testing.B, args ...string) *served {
 	b.Helper()
-	eddy := filepath.Join(b.TempDir(), "eddy")
-	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
-	}
+	eddy := built.Program(b, "../../cmd/eddy")
 	s := &served{b: b, cmd: exec.Command(eddy, append([]string{"serve"}, args...)...)}
 	s.in, _ = s.cmd.StdinPipe()
 	out, _ := s.cmd.StdoutPipe()

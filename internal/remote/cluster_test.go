@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -23,6 +22,7 @@ import (
 	"eddy/actor/node"
 	"eddy/counter"
 	"eddy/gossip"
+	"eddy/internal/test/testscale"
 	"eddy/remote/client"
 	"eddy/workload"
 )
@@ -484,7 +484,7 @@ func counterOnStore() node.Service {
 func TestNothingAcknowledgedIsLostWhileTheServerRestarts(t *testing.T) {
 	t.Parallel()
 	away, operations := 300*time.Millisecond, 80
-	if os.Getenv("EDDY_CHECK") != "" {
+	if testscale.IsLong() {
 		away, operations = 30*time.Second, 300
 	}
 	dir := t.TempDir()

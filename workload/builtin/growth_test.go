@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/built"
 	"eddy/workload"
 	"eddy/workload/history"
 )
@@ -25,10 +26,7 @@ import (
 // BenchmarkCheck reports the CPU time, the elapsed time and the peak memory of `eddy check` for 100,000 and 1,000,000
 // operations by 20 clients.
 func BenchmarkCheck(b *testing.B) {
-	eddy := filepath.Join(b.TempDir(), "eddy")
-	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
-	}
+	eddy := built.Program(b, "../../cmd/eddy")
 	for _, w := range Workloads() {
 		b.Run(w.Name, func(b *testing.B) {
 			for _, operations := range []int{100_000, 1_000_000} {

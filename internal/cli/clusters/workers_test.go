@@ -13,8 +13,8 @@ import (
 
 	"eddy/internal/cli/program"
 	"eddy/internal/remote"
+	"eddy/internal/test/built"
 	"eddy/internal/test/eddytest"
-	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
 )
 
@@ -76,11 +76,10 @@ func startWorkers(t *testing.T, bin string) (url string) {
 // This test is not parallel, because the workers have to announce themselves within a fixed time.
 func TestActorSettingsReachNodesOnWorkers(t *testing.T) {
 	testscale.CheckOnly(t)
-	inputs.Module()
 	bin := eddytest.Executable(t)
 	gset := filepath.Join(filepath.Dir(bin), "gset")
-	if out, err := exec.Command("go", "build", "-o", gset, "../../../examples/gset").CombinedOutput(); err != nil {
-		t.Fatalf("build the node: %v\n%s", err, out)
+	if err := os.Rename(built.Program(t, "../../../examples/gset"), gset); err != nil {
+		t.Fatal(err)
 	}
 
 	const line = "test g-set --quiet --node-count 2 --rate 20 --time-limit 2 --recovery 0s --engine nats"

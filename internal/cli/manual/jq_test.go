@@ -18,6 +18,7 @@ import (
 	"eddy/actor/node"
 	"eddy/internal/stored"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 )
 
 // liveLog returns the log of a live node. It has records, metrics, a warning of the runtime and a line of the service.
@@ -55,7 +56,7 @@ func liveLog(t *testing.T) []byte {
 
 func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+	if _, err := exec.LookPath("jq"); err != nil && !testscale.IsLong() {
 		t.Skip("jq is not installed")
 	}
 	dir := t.TempDir()

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/built"
 	"eddy/internal/test/testscale"
 )
 
@@ -32,16 +33,15 @@ const asWASM = " --bin . --wasm --node-count 5 --time-limit 5 --recovery 2s --qu
 // Every command in every README is run exactly as printed, except that the runs are shortened.
 func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 	testscale.CheckOnly(t)
-	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "../../../cmd/eddy").CombinedOutput(); err != nil {
-		t.Fatalf("build eddy: %v\n%s", err, out)
-	}
+	bin := filepath.Dir(built.Program(t, "../../../cmd/eddy"))
 	r := reader{path: bin + string(os.PathListSeparator) + os.Getenv("PATH"), crates: t.TempDir()}
 	everyProject(func(lang, workload string) {
 		t.Run(lang+"/"+workload, func(t *testing.T) {
 			if !isSampled(lang, workload) {
 				testscale.DeepOnly(t)
 			}
+			// The README of a starter on Eddy has eddyvet analyse all libraries, and Rust compiles its own.
+			testscale.WideUnless(t, workload == "broadcast" && lang != "go" && lang != "rust")
 			for _, program := range needs[lang] {
 				if _, err := exec.LookPath(program); err != nil {
 					t.Skipf("%s is not installed: nodes in %s are not tried", program, lang)
@@ -56,8 +56,8 @@ func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 	})
 }
 
-// isSampled reports whether the gate tries a project. It takes each workload in one language, and also the projects that
-// stand for others in [reader.follow].
+// isSampled reports whether the gate or the set wide tries a project. They take each workload in one language, and also
+// the projects that stand for others in [reader.follow].
 func isSampled(lang, workload string) bool {
 	languages := Languages()
 	inTurn := languages[slices.Index(Workloads(), workload)%len(languages)] == lang

@@ -87,7 +87,7 @@ func publish(t *testing.T, r reader) (checkout string) {
 }
 
 func TestProjectOfARepositoryBuildsOnAnotherMachine(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	r, parent := reader{path: os.Getenv("PATH")}, t.TempDir()
 	checkout := publish(t, r)
 	// The other modules come from this machine's cache, as far as it has them.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -19,12 +18,13 @@ import (
 	"eddy/internal/show/tables"
 	"eddy/internal/stored/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 )
 
 // rowsOf returns the rows of a query.
 func rowsOf[Row any](t *testing.T, dir, query string) (rows []Row) {
 	t.Helper()
-	if _, err := exec.LookPath("sqlite3"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+	if _, err := exec.LookPath("sqlite3"); err != nil && !testscale.IsLong() {
 		t.Skip("sqlite3 is not installed")
 	}
 	db, err := tables.New(t.Context(), model.Open(dir), query)

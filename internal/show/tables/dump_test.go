@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
 
 	"eddy/internal/stored/model"
+	"eddy/internal/test/testscale"
 )
 
 // The inputs are what the named versions of sqlite3 print for one query.
@@ -43,7 +43,7 @@ func TestRowThatCannotBeReadIsAnError(t *testing.T) {
 // query returns the output of a query that uses no table.
 func query(t *testing.T, text string, asJSON bool) (string, error) {
 	t.Helper()
-	if _, err := exec.LookPath("sqlite3"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+	if _, err := exec.LookPath("sqlite3"); err != nil && !testscale.IsLong() {
 		t.Skip("sqlite3 is not installed")
 	}
 	db, err := New(t.Context(), model.Of(nil), "select 1")

@@ -16,19 +16,22 @@ import (
 
 const script = "../../../.ci/run"
 
-// fakeTool replaces go and gofmt. It prints the environment of tests, and fails if its arguments contain $FAIL.
+// fakeTool replaces go and the other programs that the script needs. It prints the environment of tests, and fails if
+// its arguments contain $FAIL. If $REAL_GO is set, that program lists the packages.
 const fakeTool = `#!/bin/sh
 [ "$1" != test ] || echo "level=$EDDY_CHECK offset=$EDDY_SEED_OFFSET"
 [ "$1" != test ] || echo "command: go $*"
 [ "$1" != test ] || echo "cache key: $TMPDIR $CGO_ENABLED $GOFLAGS"
 case "$*" in *"$FAIL"*) exit 3 ;; esac
+[ -z "$REAL_GO" ] || case "$1" in list | env) exec "$REAL_GO" "$@" ;; esac
+[ "$1" != --version ] || echo 999
 `
 
 // run runs the script with fake tools, which fail for arguments that contain fail.
 func run(t *testing.T, fail string, args ...string) (output string, status int) {
 	t.Helper()
 	tools := t.TempDir()
-	for _, name := range []string{"go", "gofmt"} {
+	for _, name := range []string{"go", "gofmt", "gcc", "python3", "node", "cargo", "jq", "sqlite3"} {
 		if err := os.WriteFile(filepath.Join(tools, name), []byte(fakeTool), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -59,7 +62,7 @@ func listed(t *testing.T, args ...string) []string {
 	return matches(`^(\S+)`, out)
 }
 
-func TestFullRunHasEveryStepExceptDeep(t *testing.T) {
+func TestEveryStepIsInTheGateOrInWideOrInDeep(t *testing.T) {
 	text, err := os.ReadFile(script)
 	if err != nil {
 		t.Fatal(err)
@@ -68,13 +71,16 @@ func TestFullRunHasEveryStepExceptDeep(t *testing.T) {
 	if !slices.Equal(slices.Sorted(slices.Values(every)), slices.Sorted(slices.Values(defined))) {
 		t.Errorf("the table lists %q, but the script defines %q", every, defined)
 	}
-	isDeep := func(step string) bool { return strings.HasPrefix(step, "deep-") }
-	if got, want := listed(t, "deep"), every[slices.IndexFunc(every, isDeep):]; !slices.Equal(got, want) {
-		t.Errorf("the set deep is %q, expected %q", got, want)
+	for _, set := range []string{"wide", "deep"} {
+		isOther := func(step string) bool { return !strings.HasPrefix(step, set+"-") }
+		if got, want := listed(t, set), slices.DeleteFunc(slices.Clone(every), isOther); !slices.Equal(got, want) {
+			t.Errorf("the set %s is %q, expected %q", set, got, want)
+		}
 	}
-	want := slices.DeleteFunc(every, isDeep)
-	if got := listed(t, "--from", want[0]); !slices.Equal(got, want) {
-		t.Errorf("the default selection is %q, expected %q", got, want)
+
+	gate := listed(t, "--from", every[0])
+	if got := slices.Concat(gate, listed(t, "wide"), listed(t, "deep")); !slices.Equal(got, every) {
+		t.Errorf("the default selection and the two sets have %q, expected %q", got, every)
 	}
 }
 
@@ -132,13 +138,14 @@ func TestRunsKeepTheKeysOfTheTestCache(t *testing.T) {
 	if first, second := key("otlp"), key("otlp"); first == "" || first != second {
 		t.Errorf("two runs of a step have the environments %q and %q", first, second)
 	}
-	if got := key("quick"); !strings.HasPrefix(got, temporary+" 1 ") || strings.Contains(got, "flags=") {
+	if got := key("quick"); !strings.HasPrefix(got, temporary+" 1 ") || strings.Contains(got, "flags=") || strings.Contains(got, "-exec") {
 		t.Errorf("quick has the environment %q, so it shares nothing with go test", got)
 	}
 }
 
 // A flag such as -vet=off would hide a failure that users see.
 func TestGateRunsTheTestsAsTheREADMEDoes(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
 	readme, err := os.ReadFile("../../../README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -154,22 +161,70 @@ func TestGateRunsTheTestsAsTheREADMEDoes(t *testing.T) {
 	if got := matches(`(-vet|flags=|-tags|-short|level=\S)`, out); len(got) > 0 {
 		t.Errorf("the step has the settings %q:\n%s", got, out)
 	}
+
+	// Most packages run only in this step, so it has the temporary directory of macOS.
+	for _, dir := range matches(`^cache key: (.*?/tmp) `, out) {
+		if _, err := os.Readlink(dir); err == nil {
+			return
+		}
+	}
+	t.Errorf("TMPDIR is not a link:\n%s", out)
 }
 
-func TestWorkflowRunsEveryStepOfTheGateOnce(t *testing.T) {
+func TestWorkflowRunsEveryStepOfTheGateAndOfWideOnce(t *testing.T) {
 	text, err := os.ReadFile("../../../.github/workflows/gate.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := strings.Fields(strings.Join(matches(`(?:steps:|run: \.ci/run) ([\w ]+)`, string(text)), " "))
-	if want := listed(t, "all"); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
-		t.Errorf("the workflow runs %q, but the gate has %q", got, want)
+	got := strings.Fields(strings.Join(matches(`(?:steps:|run: \.ci/run) ([\w -]+)`, string(text)), " "))
+	if want := listed(t, "all", "wide"); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+		t.Errorf("the workflow runs %q, but the two sets have %q", got, want)
 	}
 }
 
-func TestRunEndsWithItsSlowestParts(t *testing.T) {
+func TestRunEndsWithTheCPUTimeOfEachStep(t *testing.T) {
 	out, _ := run(t, "never", "quick")
-	if got := matches(`^ +\d+ s  step (\w+)$`, out); len(got) != len(listed(t, "quick")) {
+	if got := matches(`^ +\d+ s CPU +\d+ s  step (\w+)$`, out); len(got) != len(listed(t, "quick")) {
 		t.Errorf("the times of %q are in\n%s", got, out)
+	}
+}
+
+func TestTimedKeepsTheResultOfATestAndNotesItsTimes(t *testing.T) {
+	root := t.TempDir()
+	dir := filepath.Join(root, "100%R")
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	times := filepath.Join(root, "times")
+
+	command := exec.Command(inputs.Declare("../../../.ci/timed"), "sh", "-c", `echo "$GOFLAGS"; echo failed >&2; exit 3`)
+	command.Dir = dir
+	command.Env = append(command.Environ(), "CI_ROOT="+root, "CI_TIMES="+times, `GOFLAGS=-v '-exec="a b"'`)
+	out, _ := command.CombinedOutput() // The status is checked below.
+	if status := command.ProcessState.ExitCode(); status != 3 || string(out) != "-v\nfailed\n" {
+		t.Errorf("got status %d and the output %q", status, out)
+	}
+
+	noted, err := os.ReadFile(times)
+	if !regexp.MustCompile(`^(\d+[.,]\d ){3}100%R\n$`).Match(noted) {
+		t.Errorf("the times are %q (%v)", noted, err)
+	}
+}
+
+func TestWorkflowsUseTheNewestReleaseOfTheModulesGo(t *testing.T) {
+	module, err := os.ReadFile("../../../go.mod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := matches(`^go (\d+\.\d+)`, string(module))
+
+	for _, name := range []string{"gate.yml", "first-run.yml"} {
+		text, err := os.ReadFile("../../../.github/workflows/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := matches(`go-version: "(.*)".*\n +check-latest: true`, string(text)); !slices.Equal(got, want) {
+			t.Errorf("%s uses the newest release of Go %q, want %q", name, got, want)
+		}
 	}
 }

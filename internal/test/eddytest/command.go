@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/built"
 	"eddy/internal/test/inputs"
 	"eddy/testbench"
 )
@@ -83,19 +84,7 @@ func Executable(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-
-	path := filepath.Join(t.TempDir(), "eddy")
-	if os.Link(self, path) == nil {
-		return path
-	}
-
-	// The two paths are on different file systems. The copy is written by cp rather than by this process, because a
-	// child process of another test could inherit the open file, and a file that is open for writing cannot be
-	// executed.
-	if out, err := exec.Command("cp", self, path).CombinedOutput(); err != nil {
-		t.Fatalf("copy the test binary: %v\n%s", err, out)
-	}
-	return path
+	return built.Named(t, self, "eddy")
 }
 
 // Shell returns a function that runs shell commands in a new directory. That directory holds eddy under a path that

@@ -3,7 +3,8 @@
 // only tests.
 //
 // commits.txt lists the released commits. Stored data of all of them must open. Programs and clusters are tested
-// against the last one only.
+// against the last one only. The gate has the stored data, the programs and one cluster; the set wide has the other
+// clusters and the comparison of the services.
 //
 // # Programs
 //
@@ -21,6 +22,7 @@
 // compares the verdict, the successes, the unanswered requests, the latencies and the messages per operation
 // (metrics_test.go has the thresholds). A failure prints the command line of the setting.
 //
+//	export EDDY_CHECK=wide
 //	go test -tags check ./internal/test/released -run Worse -runs 10     # 10 settings for each strategy
 //	go test -tags check ./internal/test/released -run Worse/kafka,raft -runs 50 -v
 //	go test -tags check ./internal/test/released -run Worse -old HEAD~3 -new /tmp/eddy  # commits or programs

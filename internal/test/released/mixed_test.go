@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // launcher starts a node with the last release or today's eddy. OLD says which of the starts get the release: "even", or a
@@ -23,6 +25,7 @@ exec "$EDDY" "$@"
 
 // Users upgrade their clusters node by node.
 func TestNodesOfTheLastReleaseAndOfTodayAgree(t *testing.T) {
+	testscale.WideOnly(t)
 	all := releases(t)
 	last := all[len(all)-1].eddy(t)
 	otherStrategies := []string{"broadcast --strategy flood", "broadcast --strategy push-pull", "kafka --strategy raft"}
@@ -51,6 +54,7 @@ func TestNodesOfTheLastReleaseAndOfTodayAgree(t *testing.T) {
 
 // An upgrade stops an old node among old and new ones, and a downgrade stops a new node.
 func TestStoppingNodeHandsItsDataToTheOtherRelease(t *testing.T) {
+	testscale.WideOnly(t)
 	type data struct{ write, read, want string }
 	set := data{`"type":"broadcast","message":7`, `"type":"read"`, `"messages":[7]`}
 	sum := data{`"type":"add","delta":7`, `"type":"read"`, `"value":7`}
@@ -93,6 +97,7 @@ func TestStoppingNodeHandsItsDataToTheOtherRelease(t *testing.T) {
 // The hubs are n0, n3 and n6, and every group has nodes of both releases. While a hub is cut off, its leaves must find
 // another parent.
 func TestGroupsOfBothReleasesRouteAroundTheirHubs(t *testing.T) {
+	testscale.WideOnly(t)
 	inBothRoles(t, "paced", func(t *testing.T, even, odd string) {
 		programs := slices.Repeat([]string{even, odd}, 5)[:9]
 		c := connect(t, "broadcast --strategy paced --topology clusters:3", programs...)
@@ -115,6 +120,7 @@ func TestGroupsOfBothReleasesRouteAroundTheirHubs(t *testing.T) {
 }
 
 func TestCountersOfBothReleasesRouteAroundTheirHub(t *testing.T) {
+	testscale.WideOnly(t)
 	inBothRoles(t, "g-counter", func(t *testing.T, even, odd string) {
 		c := connect(t, "g-counter --interval 200ms", even, odd, even, odd)
 		c.expect("n1", `"type":"add","delta":1`, "add_ok")

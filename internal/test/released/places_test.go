@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // startOnce runs a node and its embedded server with the state directory home, and returns its output. If the node
@@ -49,13 +51,13 @@ func startOnce(t *testing.T, program, home, service, request string) string {
 }
 
 // The record of a node's places is a stored format: the empty files NODE.SERVICE.in-journal and NODE.SERVICE.in-stores,
-// and NODE.SERVICE.recorded. 39e3d4e1 is the last release without it.
+// and NODE.SERVICE.recorded. 39e3d4e1 is the last release without it, and has written the directories in testdata.
 func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 	t.Parallel()
 	const journal, stores = "g-counter", "g-counter --strategy seq-kv"
 	const add, read = `{"type":"add","delta":7}`, `{"type":"read"}`
 	const served, rejected, warned = `"value":7`, "would ignore", "an earlier version has left data"
-	old := release{"39e3d4e1"}.eddy(t)
+	old := release{"39e3d4e1"}
 	current := today(t)
 
 	for name, c := range map[string]struct {
@@ -70,7 +72,7 @@ func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			home := t.TempDir()
-			expect := func(program, service, request, want string) string {
+			expect := func(t *testing.T, program, service, request, want string) string {
 				t.Helper()
 				log := startOnce(t, program, home, service, request)
 				if !strings.Contains(log, want) {
@@ -79,25 +81,38 @@ func TestDirectoryWithoutARecordOfItsPlacesOpens(t *testing.T) {
 				return log
 			}
 
-			for _, service := range c.written {
-				expect(old, service, add, "add_ok")
+			clusters := filepath.Join(home, "eddy", "clusters")
+			stored := filepath.Join("testdata", old.commit, "clusters", name)
+			from, to := stored, clusters
+			if _, err := os.Stat(stored); err != nil && *record {
+				for _, service := range c.written {
+					expect(t, old.eddy(t), service, add, "add_ok")
+				}
+				from, to = clusters, stored
 			}
+			if err := os.CopyFS(to, os.DirFS(from)); err != nil {
+				t.Fatal(err)
+			}
+
 			if c.other != "" {
-				expect(current, c.other, read, rejected)
+				expect(t, current, c.other, read, rejected)
 			}
 
 			service := c.written[len(c.written)-1]
-			log := expect(current, service, read, served)
+			log := expect(t, current, service, read, served)
 			if got, want := strings.Contains(log, warned), len(c.written) > 1; got != want {
 				t.Errorf("the node warns: %t, want %t:\n%s", got, want, log)
 			}
 			for _, file := range []string{c.record, "n1.g-counter.recorded"} {
-				if _, err := os.Stat(filepath.Join(home, "eddy", "clusters", "demo", "g-counter", file)); err != nil {
+				if _, err := os.Stat(filepath.Join(clusters, "demo", "g-counter", file)); err != nil {
 					t.Error(err)
 				}
 			}
 
-			expect(old, service, read, served)
+			t.Run("downgrade", func(t *testing.T) {
+				testscale.WideOnly(t) // It builds that release.
+				expect(t, old.eddy(t), service, read, served)
+			})
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/inputs"
+	"eddy/internal/test/testscale"
 )
 
 // release is a line of commits.txt.
@@ -46,7 +47,7 @@ func (r release) source(t *testing.T) string {
 		return dir
 	}
 	if exec.Command("git", "cat-file", "-e", r.commit).Run() != nil {
-		if os.Getenv("EDDY_CHECK") != "" {
+		if testscale.IsLong() {
 			t.Fatalf("commit %s is missing: clone the repository with its whole history", r.commit)
 		}
 		t.Skipf("commit %s is missing in this copy of the repository", r.commit)

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // A follower is cut off until the majority has discarded the entries that it is missing.
 func TestSnapshotsTravelBetweenReleasesInBothDirections(t *testing.T) {
+	testscale.WideOnly(t)
 	const keys = 20
 	value := func(key int) string { return fmt.Sprintf(`"%d%s"`, key, strings.Repeat("x", 20_000)) }
 

@@ -94,6 +94,7 @@ func program(t *testing.T, name string) string {
 }
 
 func TestNothingIsWorseThanInTheLastRelease(t *testing.T) {
+	testscale.WideOnly(t)
 	release, older, newer := versions(t)
 	compare := func(name string, s setting) {
 		t.Run(name, func(t *testing.T) {

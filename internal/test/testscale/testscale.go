@@ -1,12 +1,16 @@
-// Package testscale sets the size of long tests. There are four levels:
+// Package testscale sets the size of long tests. There are five levels:
 //
 //	short  go test -short
 //	usual  go test
-//	check  EDDY_CHECK=1, the gate that .ci/run applies to every change: all tests, and a fixed sample of each sweep
-//	deep   EDDY_CHECK=deep, the search that .ci/run deep performs: the sweeps at their full length
+//	check  EDDY_CHECK=1, the gate that .ci/run applies to every change: a fixed sample of each sweep
+//	wide   EDDY_CHECK=wide, for .ci/run wide: the cases that the gate leaves out, at the gate's sizes
+//	deep   EDDY_CHECK=deep, the search that .ci/run deep performs: all cases, and the sweeps at their full length
 //
 // EDDY_SEED_OFFSET=N adds N to the seeds of the sweeps, so that a search can try new ones. A seed that has found a bug
 // belongs in a test that does not depend on the level or the offset.
+//
+// No other package may read EDDY_CHECK. The gate runs a package at the level check only if its tests import this one,
+// or if the build tag check adds files to it.
 package testscale
 
 import (
@@ -24,8 +28,35 @@ import (
 // depend on the whole module; see package inputs.
 func CheckOnly(t testing.TB) {
 	t.Helper()
-	if Seeds(0, 0, 1) == 0 {
+	if !IsLong() {
 		t.Skip("slow test; set EDDY_CHECK=1 to run it")
+	}
+	inputs.Module()
+}
+
+// IsLong reports whether the level is check or a higher one.
+func IsLong() bool { return Seeds(0, 0, 1) == 1 }
+
+// WideOnly skips a test below the level wide. It is for combinations whose parts the gate has each tried.
+//
+// The call must be in the text of a test function, and not in a helper, because .ci/run wide finds its tests that way.
+func WideOnly(t testing.TB) {
+	t.Helper()
+	WideUnless(t, false)
+}
+
+// WideUnless is like [WideOnly] for one case of a test. If isInGate is true, it instead skips the case only at the level
+// wide, so that no case runs in both sets.
+func WideUnless(t testing.TB, isInGate bool) {
+	t.Helper()
+	level := os.Getenv("EDDY_CHECK")
+	switch {
+	case isInGate && level == "wide":
+		t.Skip("the gate runs this case; set EDDY_CHECK=1 to run it")
+	case isInGate:
+		return
+	case testing.Short() || level != "wide" && level != "deep":
+		t.Skip("slow test; set EDDY_CHECK=wide to run it")
 	}
 	inputs.Module()
 }
@@ -39,9 +70,9 @@ func DeepOnly(t testing.TB) {
 	inputs.Module()
 }
 
-// Cases returns n of the cases, evenly spread, or all of them at the levels check and deep.
+// Cases returns n of the cases, evenly spread, or all of them from the level check on.
 func Cases[C any](all []C, n int) (chosen []C) {
-	if Seeds(0, 0, 1) == 1 || n >= len(all) {
+	if IsLong() || n >= len(all) {
 		return all
 	}
 	for i := range n {

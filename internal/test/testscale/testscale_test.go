@@ -1,8 +1,6 @@
 package testscale_test
 
 import (
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -39,30 +37,32 @@ func TestSweepFollowsTheLevelAndTheOffset(t *testing.T) {
 	}
 }
 
-// A flag that selects tests by name or overrides their seeds would silently shorten a test that is renamed or added.
-func TestCIRunsEveryTestInFull(t *testing.T) {
-	script, err := os.ReadFile("../../../.ci/run")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := strings.ReplaceAll(string(script), "\\\n", " ")
-	for _, want := range []string{
-		`packages=\$\(go list -tags check \./\.\.\. \| grep -vxF "\$\(go list "\$\{with_processes\[@\]\}" "\$clusters"\)"\)`,
-		`EDDY_CHECK=1 go test -tags check .* \$packages \| tee \S+`,
-		`EDDY_CHECK=1 go test -tags check .* "\$clusters"`,
-		`EDDY_CHECK=deep EDDY_SEED_OFFSET=\$offset go test -tags check .* "\$@"`,
-		`EDDY_CHECK=1 go test -race -tags check .* "\$\{with_processes\[@\]\}"`,
-		`EDDY_CHECK=1 go test -race -tags check .* \./actor`,
-	} {
-		if !regexp.MustCompile(`(?m)` + want + `$`).MatchString(text) {
-			t.Errorf(".ci/run has no command that matches %s", want)
+func TestEachCaseRunsInEitherTheGateOrWide(t *testing.T) {
+	for level, want := range map[string]string{"": "gate", "1": "gate", "wide": "wide", "deep": "gate wide"} {
+		t.Setenv("EDDY_CHECK", level)
+		var ran []string
+		for _, set := range []string{"gate", "wide"} {
+			probe := &skipper{TB: t}
+			wideUnless := testscale.WideUnless // A direct call would make .ci/run wide run this test.
+			wideUnless(probe, set == "gate")
+			if !probe.skipped {
+				ran = append(ran, set)
+			}
 		}
-	}
-	selects := regexp.MustCompile(` -(run|skip|eddy\.seeds)\b`)
-	for line := range strings.Lines(text) {
-		_, flags, isTest := strings.Cut(line, "go test")
-		if isTest && selects.MatchString(flags) && !strings.Contains(flags, " -fuzz ") {
-			t.Errorf("this command of .ci/run selects tests or seeds: %s", strings.TrimSpace(line))
+
+		if testing.Short() {
+			want = strings.TrimSpace(strings.TrimSuffix(want, "wide"))
+		}
+		if got := strings.Join(ran, " "); got != want {
+			t.Errorf("EDDY_CHECK=%s runs the cases of %q, want %q", level, got, want)
 		}
 	}
 }
+
+// skipper notes that a test would be skipped.
+type skipper struct {
+	testing.TB
+	skipped bool
+}
+
+func (s *skipper) Skip(...any) { s.skipped = true }

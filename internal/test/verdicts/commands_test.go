@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/built"
 	"eddy/internal/test/inputs"
 )
 
@@ -56,6 +57,17 @@ var commands = []command{
 	{"glomers-builtin", builtinEngine, (*session).checkGlomers, inMaelstromsFlags},
 	{"glomers-native", native, (*session).checkGlomers, byDefault},
 	{"glomers-actors", inSimulator, (*session).checkGlomers, byDefault},
+}
+
+// isInGate reports whether the gate runs this combination. It runs each command with a panic, and each kind of evidence
+// with the first of the commands below that sees it.
+func (c command) isInGate(e evidence) bool {
+	for _, name := range []string{"sim-actors", "test-builtin"} {
+		if slices.ContainsFunc(commands, func(other command) bool { return other.name == name && other.sees(e) }) {
+			return c.name == name || e.mistake == "panic"
+		}
+	}
+	return true
 }
 
 // byDefault is for eddy glomers, which has no flags for the checks.
@@ -194,7 +206,11 @@ func buildPrograms(t *testing.T) (dir string) {
 			t.Fatalf("%s: %v\n%s", cmd, err, output)
 		}
 	}
-	build(".", "-o", dir+"/", filepath.Join(root, "cmd", "eddy"), "./testdata/node", "./testdata/own")
+	for _, source := range []string{filepath.Join(root, "cmd", "eddy"), "testdata/node", "testdata/own"} {
+		if err := os.Rename(built.Program(t, source), filepath.Join(dir, filepath.Base(source))); err != nil {
+			t.Fatal(err)
+		}
+	}
 	build(".", "-o", filepath.Join(dir, "node-race"), "-race", "./testdata/node")
 
 	source, err := os.ReadFile(inputs.Declare("testdata/shared/main.go"))

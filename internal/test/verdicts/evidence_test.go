@@ -102,7 +102,7 @@ func TestManualHasEveryKeyOfTheResults(t *testing.T) {
 
 func TestEvidenceGivesTheSameVerdictInEveryCommand(t *testing.T) {
 	testscale.CheckOnly(t)
-	built := buildPrograms(t)
+	programs := buildPrograms(t)
 
 	// Most runs wait for real time to pass, so more of them run at once than -parallel would allow.
 	running := make(chan struct{}, 12)
@@ -112,6 +112,7 @@ func TestEvidenceGivesTheSameVerdictInEveryCommand(t *testing.T) {
 	type program struct {
 		engine      engineSet
 		hasDetector bool
+		isInGate    bool // A skipped run fills no cache.
 	}
 	firstRuns := make(map[program]chan struct{})
 
@@ -121,7 +122,7 @@ func TestEvidenceGivesTheSameVerdictInEveryCommand(t *testing.T) {
 				continue
 			}
 
-			p := program{c.engine, e.mistake == "race"}
+			p := program{c.engine, e.mistake == "race", c.isInGate(e)}
 			finished := make(chan struct{})
 			first, hasRun := firstRuns[p]
 			if !hasRun {
@@ -135,7 +136,10 @@ func TestEvidenceGivesTheSameVerdictInEveryCommand(t *testing.T) {
 				}
 				running <- struct{}{}
 				defer func() { <-running }()
-				t.Run(e.mistake+"/"+c.name, func(t *testing.T) { c.check(newSession(t, built, e, c.engine)) })
+				t.Run(e.mistake+"/"+c.name, func(t *testing.T) {
+					testscale.WideUnless(t, c.isInGate(e))
+					c.check(newSession(t, programs, e, c.engine))
+				})
 			})
 		}
 	}
