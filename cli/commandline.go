@@ -34,10 +34,12 @@ func arguments() []string { return maelstromcmd.CalledAs(os.Args[0], os.Args[1:]
 // run executes a command line, and returns its exit status.
 func run(args []string, services []Service) int {
 	p, err := newProgram(services, serve.ServedBy(args))
+	if err != nil {
+		return exitStatus(program.Name(), err)
+	}
 	defer p.Loader.Close()
 
-	isMaelstrom := len(args) > 0 && args[0] == maelstromcmd.Name
-	if err == nil && !isMaelstrom {
+	if isMaelstrom := len(args) > 0 && args[0] == maelstromcmd.Name; !isMaelstrom {
 		err = cmdline.CheckDashes(args)
 	}
 	if err == nil {

@@ -38,14 +38,16 @@ type Subcommand struct {
 // variable instead of a parameter of cli.Main, because users could do nothing with such a parameter.
 var DeveloperCommands []Subcommand
 
-// New returns the program for the given services, with an error that describes any invalid ones. It passes its
+// New returns the program for the given services, or an error that describes any invalid ones. It passes its
 // arguments to [serve.Check].
 func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (*Program, error) {
+	if err := serve.Check(services, serves, more); err != nil {
+		return nil, err
+	}
+
 	log := func(text string) { fmt.Fprintln(os.Stderr, text) }
 	p := &Program{Services: services, Loader: programs.NewLoader(cacheDir(), log)}
-
-	valid, err := serve.Check(services, serves, more)
-	for _, s := range valid {
+	for _, s := range services {
 		p.Workloads = append(p.Workloads, s.Workload)
 		for _, c := range s.Workload.Challenges {
 			challenge := Challenge{Challenge: c, Workload: s.Workload.Name, Best: s.Best[c.Number]}
@@ -54,7 +56,7 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 	}
 
 	slices.SortFunc(p.Challenges, func(a, b Challenge) int { return strings.Compare(a.Number, b.Number) })
-	return p, err
+	return p, nil
 }
 
 // CompleteWorkload offers the workload names as shell completions for a command's first argument.

@@ -35,7 +35,7 @@ func Main(services []service.Service, args []string) error {
 		args = []string{"serve", names[0]}
 	}
 	name, rest := splitCommand(args, names)
-	if _, err := Check(services, name, func(*pflag.FlagSet) {}); err != nil {
+	if err := Check(services, name, func(*pflag.FlagSet) {}); err != nil {
 		return err
 	}
 	if name == "" {

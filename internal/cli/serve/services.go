@@ -40,16 +40,17 @@ func Named(all []service.Service, name string) (service.Service, error) {
 	return service.Service{}, fmt.Errorf("there is no service %q%s", name, prose.Suggest(name, Names(all)))
 }
 
-// Check returns the valid services of a program, and an error that describes the others. If serves names a service,
-// the program only runs a node of that service and must start quickly, so Check looks at no other service's flags. The
-// function more declares any additional flags that all services share.
-func Check(all []service.Service, serves string, more func(*pflag.FlagSet)) (valid []service.Service, _ error) {
+// Check returns an error that describes the invalid services of a program. If serves names a service, the program only
+// runs a node of that service and must start quickly, so Check looks at no other service's flags. The function more
+// declares any additional flags that all services share.
+func Check(all []service.Service, serves string, more func(*pflag.FlagSet)) error {
 	if len(all) == 0 {
-		return nil, errors.New("cli.Main needs at least one service")
+		return errors.New("cli.Main needs at least one service")
 	}
 	flagstate.BeginCommand()
 
 	checksAll := !slices.ContainsFunc(all, func(s service.Service) bool { return s.Workload.Name == serves })
+	var valid []service.Service
 	var wrong []error
 	for _, s := range all {
 		err := checkWorkload(s, valid)
@@ -62,7 +63,7 @@ func Check(all []service.Service, serves string, more func(*pflag.FlagSet)) (val
 		}
 		valid = append(valid, s)
 	}
-	return valid, errors.Join(wrong...)
+	return errors.Join(wrong...)
 }
 
 // checkWorkload validates a service that is being added to a program that already has the others. The error is
