@@ -181,8 +181,9 @@ func TestEveryFigureOfBenchFollowsFromTheHistories(t *testing.T) {
 			cases = append(cases, workload+" "+network, workload+" "+network+" --nemesis partition --nemesis-interval 2")
 		}
 	}
-	for _, flags := range testscale.Cases(cases, 2) {
+	for i, flags := range testscale.Cases(cases, 2) {
 		t.Run(flags, func(t *testing.T) {
+			testscale.WideUnless(t, i < 2 || i%5 == 0) // The default run has two cases.
 			flags += " --node-count 3 --concurrency 2n --time-limit 6 --quiet"
 			dir := t.TempDir()
 			t.Chdir(dir)

@@ -185,7 +185,7 @@ func TestTheSettingsOfARowIncludeOverridesAndTestFlags(t *testing.T) {
 
 func TestAHeadlineBeginsWithAMissedTarget(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It takes seconds.
+	testscale.WideOnly(t) // It takes seconds.
 	bench := func(args ...string) string {
 		report, _, _ := eddytest.Run(t, append(strings.Fields("bench --challenge 3d --seeds 1 --quiet"), args...)...)
 		return report

@@ -12,7 +12,7 @@ import (
 )
 
 func TestBenchTreatsTheIntervalOfATickerAsAProtocolSetting(t *testing.T) {
-	testscale.CheckOnly(t) // It builds a program for the simulator.
+	testscale.WideOnly(t) // It builds a program for the simulator.
 	t.Parallel()
 	node, err := filepath.Abs("../examples/gset")
 	if err != nil {

@@ -217,7 +217,7 @@ func TestCommandLinesOfPublicProjectsAreAccepted(t *testing.T) {
 // virtual time, so that a busy machine cannot delay the runs. The EDN files must agree with Eddy's own files.
 func TestCommandLinesOfPublicProjectsRun(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	// Many command lines differ only in the rate, the time limit, the node names and the logging flags.
 	tried := make(map[string]bool)
 	for _, line := range publicLines(t) {

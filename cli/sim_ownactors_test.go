@@ -365,6 +365,7 @@ func TestServiceOfAProgramThatNeverReturnsIsNamed(t *testing.T) {
 }
 
 func TestWatchdogOfAProgramCanBeSwitchedOff(t *testing.T) {
+	testscale.WideOnly(t)
 	// Not parallel, because it sets an environment variable.
 	eddy := ownShell(t)
 	t.Setenv("EDDY_WATCHDOG", "off")
@@ -374,6 +375,7 @@ func TestWatchdogOfAProgramCanBeSwitchedOff(t *testing.T) {
 }
 
 func TestPrintedCommandsOfAProgramKeepTheTrace(t *testing.T) {
+	testscale.WideOnly(t)
 	t.Parallel()
 	bin, run := ownNode(t), eddytest.Shell(t)
 	text, status := run("'my tools/eddy' sim g-set --bin '" + bin + "' --node-count 2 --time-limit 1 --recovery 1s --actions '0s cut n0 n1' " +

@@ -13,7 +13,7 @@ import (
 )
 
 func TestWebAssemblyNamesTheChecksThatItCannotMake(t *testing.T) {
-	testscale.CheckOnly(t) // It builds programs for the simulator.
+	testscale.WideOnly(t) // It builds programs for the simulator.
 	t.Parallel()
 	bin, run := eddytest.WriteNode(t), eddytest.Shell(t)
 	module := filepath.Join(t.TempDir(), "node.wasm")

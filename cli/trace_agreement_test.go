@@ -32,7 +32,7 @@ import (
 // tables if sqlite3 is missing.
 func TestAllViewsOfARunAgree(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It sweeps over all services.
+	testscale.WideOnly(t) // It sweeps over all services.
 	workloads := eddy.Workloads.Names()
 	seen := make(map[string]int)
 	for seed := range testscale.Sweep(2, 4, 2*uint64(len(workloads)), 300) {
@@ -77,7 +77,7 @@ func TestAllViewsOfARunAgree(t *testing.T) {
 
 func TestAllViewsAgreeForAProgramWithCountsAndSequenceNumbers(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It builds a program for the simulator.
+	testscale.WideOnly(t) // It builds a program for the simulator.
 	needSQLite(t)
 	seen := make(map[string]int)
 	for seed := range testscale.Sweep(8, 8, 8, 200) {

@@ -64,7 +64,7 @@ func inFlightByState(t *testing.T, dir, node string, at time.Duration) map[strin
 
 func TestChartOfLinksAgreesWithTheirStates(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It replays many runs.
+	testscale.WideOnly(t) // It replays many runs.
 	const flags = "--seed 1 --quiet --trace full --node-count 3 --concurrency 4n --rate 60 --latency 100 --time-limit 7"
 	const actions = "1s cut n0 n1,n2; 4s heal; 4.5s kill n1; 5s restart n1"
 

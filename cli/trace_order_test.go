@@ -75,7 +75,12 @@ func TestLogLinesAreListedInTheSameOrderOnEveryEngine(t *testing.T) {
 		{"processes, library", onProcesses(library, "", true)},
 		{"processes, library, without times", onProcesses(library, "", false)},
 	} {
-		t.Run(c.name, func(t *testing.T) { expectLoggingOrder(t, c.run(t)) })
+		t.Run(c.name, func(t *testing.T) {
+			engine, variant, _ := strings.Cut(c.name, ", ")
+			buildsProgram := engine == "bin" || engine == "wasm" || engine == "processes"
+			testscale.WideUnless(t, !buildsProgram || variant == "traced")
+			expectLoggingOrder(t, c.run(t))
+		})
 	}
 }
 

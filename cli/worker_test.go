@@ -37,7 +37,7 @@ func writtenBy(t *testing.T, line string) string {
 
 func TestWorkersGiveTheSameSweepByteForByte(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t) // It needs a NATS server.
+	testscale.WideOnly(t) // It needs a NATS server.
 	for _, line := range testscale.Cases([]string{
 		"sim broadcast --node-count 3 --time-limit 2 --seed 1 --seeds 5 --quiet --json FILE",
 		"sim broadcast --node-count 3 --time-limit 2 --seed 1 --seeds 6 --quiet --json FILE --p-loss 0.05 --no-store --no-shrink -- --strategy flood --ack none",

@@ -14,7 +14,7 @@ import (
 
 // This test adds a strategy with a flag as CONTRIBUTING.md describes, and runs the package's tests with it.
 func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
-	testscale.CheckOnly(t) // It compiles the package again.
+	testscale.WideOnly(t) // It compiles the package again.
 	if _, err := os.Stat("mine.go"); err == nil {
 		t.Skip("this clone has followed the recipe, so the other tests cover it")
 	}

@@ -26,7 +26,7 @@ const serverSeeds = 1
 
 // Whole servers stay linearizable, and each seed gives the same run twice. docs/server.md has the results.
 func TestRealServersStayLinearizable(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	for _, server := range []string{"etcd", "hashicorp-raft"} {
 		for _, fault := range []string{"partition", "kill", "process", "pause", "loss", "disk"} {
 			t.Run(server+"/"+fault, func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestRealServersOfNATSLoseWhatIsNotSynced(t *testing.T) {
 
 // A node of serf shows the values that it has received only while it sees all members.
 func TestRealServersOfSerfAgreeAfterPartitions(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	simtest.Run(t, simtest.Cluster{
 		Program: "../examples/serf", Workload: gset.New(), Nodes: 5, LatencyMs: 5, TimeLimit: 30 * time.Second,
 		Faults: []string{"partition"}, FaultInterval: 10 * time.Second, Seeds: serverSeeds,

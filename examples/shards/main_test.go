@@ -71,7 +71,7 @@ func TestValidWithAnyNumberOfShards(t *testing.T) {
 const skewed = " --node-count 1 --concurrency 16 --max-writes-per-key 100000 --quiet "
 
 func TestBenchKeepsFourShardsAndNamesTheBusyOne(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	tasks, err := os.ReadFile("../../Taskfile.yml")
 	args := regexp.MustCompile(`go run .*\./examples/shards bench (.*) \{\{`).FindSubmatch(tasks)
 	if args == nil {

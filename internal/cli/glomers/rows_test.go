@@ -175,7 +175,7 @@ func TestRowAgreesWithItsCommandHoweverTheRunEnds(t *testing.T) {
 
 func TestRowAgreesWithItsCommandForFaultyPrograms(t *testing.T) {
 	// Not parallel, because it replaces the standard output.
-	testscale.CheckOnly(t) // It builds programs for the simulator.
+	testscale.WideOnly(t) // It builds programs for the simulator.
 	bins := []string{"4=../../../examples/lostupdate", "3b=../../../cli/testdata/unlocked"}
 	for habit := range strings.FieldsSeq("hub exit silent error field print") {
 		bins = append(bins, "3c=../../test/released/testdata/habits "+habit)
@@ -188,7 +188,7 @@ func TestRowAgreesWithItsCommandForFaultyPrograms(t *testing.T) {
 
 func TestCommandOfAFailedRowReproducesAGoProgram(t *testing.T) {
 	// Not parallel, because it replaces the standard output.
-	testscale.CheckOnly(t) // It builds programs for the simulator.
+	testscale.WideOnly(t) // It builds programs for the simulator.
 	const tutorial = "../../../docs/tutorial/"
 	bins := []string{"broadcast=" + tutorial + "2-flood", "3e=" + tutorial + "4-acknowledge", "1=" + tutorial + "2-flood", "2=" + eddytest.WriteNode(t) + " 'an argument'"}
 	p := *eddy

@@ -429,7 +429,7 @@ WebAssembly.instantiate(fs.readFileSync(dir + "/eddy.wasm"), go.importObject).th
 // The simulator in the browser gives the same replies as the native one, byte for byte.
 func TestThePageAloneAnswersAsTheServerDoes(t *testing.T) {
 	t.Parallel()
-	testscale.CheckOnly(t)
+	testscale.WideOnly(t)
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("there is no Node.js")
 	}

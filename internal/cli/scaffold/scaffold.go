@@ -9,7 +9,7 @@
 // The following command generates all projects and runs every command in their READMEs. Add -run README/rust/kafka to
 // select one project.
 //
-//	EDDY_CHECK=1 go test ./internal/cli/scaffold
+//	EDDY_CHECK=deep go test ./internal/cli/scaffold
 //
 // The script lint/run checks all projects with the usual formatter and linter of their language.
 package scaffold

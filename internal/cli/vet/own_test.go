@@ -53,6 +53,7 @@ var verdictLines = map[string]string{
 }
 
 func TestHarmlessHabitsGetTheVerdictOfProcesses(t *testing.T) {
+	testscale.WideOnly(t)
 	dir := habits(t, "")
 	for habit := range strings.FieldsSeq("none mapreply mapbatch mapsend mapcall rand ids log slog stderr zap zapdev nlog fatal") {
 		for _, forget := range []bool{false, true} {
@@ -76,6 +77,7 @@ func TestHarmlessHabitsGetTheVerdictOfProcesses(t *testing.T) {
 }
 
 func TestTheOfferedCommandRunsInAShell(t *testing.T) {
+	testscale.WideOnly(t)
 	dir := habits(t, "")
 	const short = " broadcast --challenge 3c --apart --seed 8 --quiet "
 	const nodeArgs = " -- --forget --habit '[no habit]' --token hunter2"
@@ -127,6 +129,7 @@ func TestSharedVariableLeavesNoVerdict(t *testing.T) {
 }
 
 func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
+	testscale.WideOnly(t)
 	dir := habits(t, "misleading")
 	expect := func(line string, patterns ...string) string {
 		t.Helper()

@@ -84,7 +84,7 @@
 //     new sources of randomness, background threads and reads of the real clock, and for new callers of time_now,
 //     which must not count as the program (runtime/clock.go; collector.go in package wasi). Compare each file that the
 //     overlay replaces, too: a new declaration there must be added to ours.
-//  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./internal/engine/native`. It runs every test
+//  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=deep go test -tags check ./internal/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
 //  4. Update fallbackToolchain, and the versions in docs/sim.md and docs/server.md.
 package native

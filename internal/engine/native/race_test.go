@@ -43,7 +43,7 @@ func main() {
 `
 
 func TestRaceDetectorKeepsTheRandomNumbersOfASeed(t *testing.T) {
-	testscale.CheckOnly(t) // It compiles the patched standard library again, for the race detector.
+	testscale.WideOnly(t) // It compiles the patched standard library again, for the race detector.
 	dir := write(t, map[string]string{"go.mod": "module node\n\ngo 1.27.0\n", "main.go": drawer})
 	messages := func(b Build) []byte {
 		p, err := b.Load(dir, cacheDir())

@@ -8,8 +8,8 @@
 // on macOS. The step wide-tests runs the cases that testscale.WideOnly and testscale.WideUnless leave out of the gate.
 //
 // The gate compiles the libraries for this machine with and without the race detector, for the simulator, for WASI and
-// for browsers. One test also compiles a part of the standard library for the simulator's race detector. The step
-// engines fills the caches that the tests share, and tests get executables from internal/test/built.
+// for browsers. The step engines fills the caches that the tests share, and tests get executables from
+// internal/test/built. Only wide compiles the libraries for fuzzing and for the simulator's race detector.
 //
 // Only deep-bench builds etcd and NATS for the simulator, and tries every starter; the gate and wide together try each
 // language and each workload. deep-readme runs the README's commands as an ordinary user without a C compiler, in a

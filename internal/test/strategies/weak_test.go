@@ -13,7 +13,7 @@ import (
 )
 
 func TestDocumentedCommandCatchesEachFalseClaim(t *testing.T) {
-	testscale.CheckOnly(t) // It compiles three packages of tests again.
+	testscale.WideOnly(t) // It compiles three packages of tests again.
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)

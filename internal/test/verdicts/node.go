@@ -6,7 +6,7 @@
 //
 // The test replays stored runs of the real Maelstrom. To replace them, set $MAELSTROM and run
 //
-//	EDDY_CHECK=1 go test -tags check ./internal/test/verdicts -record
+//	EDDY_CHECK=deep go test -tags check ./internal/test/verdicts -record
 //
 // Another test runs a node for each kind of evidence in docs/verdicts.md through every command. Those nodes are in
 // testdata.
