@@ -55,7 +55,7 @@ func WideUnless(t testing.TB, isInGate bool) {
 		t.Skip("the gate runs this case; set EDDY_CHECK=1 to run it")
 	case isInGate:
 		return
-	case testing.Short() || level != "wide" && level != "deep":
+	case testing.Short(), level != "wide" && level != "deep":
 		t.Skip("slow test; set EDDY_CHECK=wide to run it")
 	}
 	inputs.Module()
